@@ -20,7 +20,7 @@ SAVE_AS = "save it with `LC_ALL=C journalctl -o short-iso-precise`"
 
 @dataclass(frozen=True)
 class Account:
-    """Its texts have no secrets."""
+    """The files that were read, and those that were not. Its texts have no secrets."""
 
     folder: str
     """What the names of all files begin with. It ends with a slash, or is empty."""
@@ -45,15 +45,14 @@ class Account:
         return place._replace(file=place.file.removeprefix(self.folder))
 
 
-def account(files: Unpacked, logs: Sequence[Log], hide: Callable[[str], str]) -> Account:
-    """Return the account of files that have been scanned."""
+def account_for_files(files: Unpacked, logs: Sequence[Log], hide: Callable[[str], str]) -> Account:
+    """Return what became of each of `files`, after `logs` have been scanned."""
     settings = {*files.inputs, *(source.name for source in files.configuration.sources)}
     unused = [OtherFile(name) for names in files.configuration.skipped.values() for name in names]
-    others = [
-        file._replace(first_line=hide(file.first_line) if is_shown else "")
-        for file in sorted([*files.others, *unused], key=lambda file: not file.is_log)
-        for is_shown in [file.is_log or len(files.others) <= MOST_OTHERS]
-    ]
+    others = []
+    for other in sorted([*files.others, *unused], key=lambda file: not file.is_log):
+        is_quoted = other.is_log or len(files.others) <= MOST_OTHERS
+        others.append(other._replace(first_line=hide(other.first_line) if is_quoted else ""))
     names = [*settings, *(file.name for file in others), *(log.name for log in logs)]
     folder = common_folder(names)
     lost = {
@@ -65,17 +64,17 @@ def account(files: Unpacked, logs: Sequence[Log], hide: Callable[[str], str]) ->
     return Account(folder, lines, lost, len(settings), others, files.unread)
 
 
-def why_no_log(paths: Sequence[Path], given: Account) -> str:
+def why_no_log(paths: Sequence[Path], files: Account) -> str:
     """Return the refusal of files without a log, with the way out."""
     wanted = "name a journal, pacemaker.log, a crm_report, or what `collect --since` fetched"
-    first = next(iter(given.others), None)
+    first = next(iter(files.others), None)
     begins = first and f'"{shorten(first.first_line, 120, placeholder=" ...")}"'
     if first and first.is_log:
         return f"{first.name}: no log in a known form, for example {begins}; {SAVE_AS}"
-    if given.unread:
-        return given.unread[0]
+    if files.unread:
+        return files.unread[0]
     where = named([*map(str, paths)])
-    if given.settings or any(file.is_configuration for file in given.others):
+    if files.settings or any(file.is_configuration for file in files.others):
         return f"{where}: no log, but a configuration; type `quorate check`, or {wanted}"
     if first and first.first_line:
         return f"{where}: no log; {Path(first.name).name} begins with {begins}; {wanted}"

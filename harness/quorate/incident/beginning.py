@@ -7,19 +7,21 @@ from quorate.incident.chain import Link
 from quorate.incident.course import Step
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Kind
-from quorate.incident.pacemaker.moves import changed_attribute, reported, why_planned
+from quorate.incident.pacemaker.moves import attribute_change_chain, changed_attribute, why_planned
 from quorate.incident.spans import OPERATION_S
 
 
-def beginning(evidence: Evidence, link: Link, steps: Sequence[Step]) -> Link:
-    """Return the earliest link of the chains, or what started the step in which it came."""
+def first_event(evidence: Evidence, link: Link, steps: Sequence[Step]) -> Link:
+    """Return `link`, the earliest of all chains, or what started the step in which it came."""
     at_s = link.at_s or 0
     step = next((step for step in steps if step.from_s < at_s), None)
     if step and step.what == "detection":
         signs = (
             evidence.first(kind, step.from_s, at_s) for kind in (Kind.LINK_DOWN, Kind.TOKEN_LOST)
         )
-        return next((words.quoted(evidence, sign.line).links[0] for sign in signs if sign), link)
+        return next(
+            (words.quote_as_cause(evidence, sign.line).links[0] for sign in signs if sign), link
+        )
     if step:
         plan = evidence.before(Kind.PLANNED, step.from_s, OPERATION_S, resource=step.subject)
     else:
@@ -27,7 +29,7 @@ def beginning(evidence: Evidence, link: Link, steps: Sequence[Step]) -> Link:
     if not plan or plan.at_s > at_s or (not step and plan.line.place != link.place):
         return link
     if change := changed_attribute(evidence, plan):
-        return reported(evidence, change).links[0]
+        return attribute_change_chain(evidence, change).links[0]
     text = f"the scheduler decided to {plan.action.lower()} {plan.resource}"
     if reason := why_planned(evidence, plan):
         text = f"{text}, because {reason}"

@@ -90,40 +90,41 @@ class Chain:
 
     @property
     def place(self) -> Place:
-        """Where its effect stands."""
+        """The line or the setting that shows the effect."""
         return self.links[0].place
 
     @property
     def begin_s(self) -> float:
-        """The time of its earliest link, or 0."""
+        """The time of the chain's earliest link, or 0."""
         return self.silent_s or min(filter(None, (link.at_s for link in self.links)), default=0)
 
     @property
     def is_of_setting(self) -> bool:
-        """Whether its first cause is a setting, so that no line of a log can add to it."""
+        """Whether the first cause is a setting, so that no line of a log can add to it."""
         return bool(self) and not self.fetch and self.links[-1].at_s is None
 
     @property
     def cause(self) -> Chain:
-        """It without its effect."""
+        """The chain without its effect."""
         return replace(self, links=self.links[1:])
 
     @property
     def sentence(self) -> str:
-        """All of it in one line, to follow `Cause: `."""
+        """The whole chain in one line, to follow `Cause: `."""
         text = ", because ".join(link.text for link in self.links)
         if not self.fetch:
-            return text and f"{text}."
-        return f"{f'{text}. Its cause was ' if text else ''}not found. Fetch {self.fetch}."
+            return f"{text}." if text else ""
+        missing = f"not found. Fetch {self.fetch}."
+        return f"{text}. Its cause was {missing}" if text else missing
 
 
 def logged(text: str, line: Line, fix: Fix = "", *, intended: bool = False) -> Chain:
-    """Return a link that a log shows."""
+    """Return a chain of one link: the statement `text`, which a log `line` shows."""
     return Chain((Link(text, line.place, line.at_s),), _steps(fix), intended=intended)
 
 
 def configured(text: str, place: Place, fix: Fix = "", *, intended: bool = False) -> Chain:
-    """Return a link that the configuration shows."""
+    """Return a chain of one link: the statement `text`, which the setting at `place` shows."""
     return Chain((Link(text, place),), _steps(fix), intended=intended)
 
 
@@ -133,6 +134,7 @@ def not_found(fetch: str, *, from_resource: bool = False) -> Chain:
 
 
 def _steps(fix: Fix) -> tuple[Advice, ...]:
+    """Return any form of `fix` as a tuple of steps."""
     if isinstance(fix, str):
         return (Advice(fix),) if fix else ()
     if isinstance(fix, Advice):

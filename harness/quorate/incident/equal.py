@@ -14,12 +14,15 @@ VARYING = re.compile(
 def likeness(incident: Incident) -> tuple[object, ...]:
     """Return what equal incidents share: their chains, and what became of the resources."""
     links = (VARYING.sub("", link.text) for chain in incident.chains for link in chain.links)
-    fates = {(each.resource, each.source, each.target, each.is_down) for each in incident.outcomes}
+    fates = {
+        (outcome.resource, outcome.source, outcome.target, outcome.is_down)
+        for outcome in incident.outcomes
+    }
     return (*links, frozenset(fates))
 
 
 def grouped(incidents: Iterable[Incident]) -> list[list[Incident]]:
-    """Return the equal ones together, in the order of the first of each."""
+    """Return equal `incidents` together, in the order of the first of each group."""
     groups: dict[tuple[object, ...], list[Incident]] = {}
     for incident in incidents:
         groups.setdefault(likeness(incident), []).append(incident)

@@ -9,8 +9,8 @@ from operator import attrgetter
 
 from quorate.incident.inputs import Inputs
 from quorate.incident.line import Line
-from quorate.incident.messages import Fact, Kind, facts_of, understood
-from quorate.incident.partitions import of_the_majority
+from quorate.incident.messages import Fact, Kind, fact_of, facts_of
+from quorate.incident.partitions import drop_minority_decisions
 from quorate.incident.spans import SLACK_S
 from quorate.incident.troubles import is_error
 from quorate.site.site import Site, short
@@ -24,18 +24,22 @@ class Evidence:
     def __init__(self, lines: Iterable[Line], inputs: Inputs, faults: Iterable[Fact] = ()) -> None:
         self.inputs = inputs
         ordered = sorted(lines, key=TIME)
-        self.names = _names(ordered)
+        self.names = _pacemaker_names(ordered)
         self._lines: dict[str, list[Line]] = defaultdict(list)
-        self._facts: dict[Kind, list[Fact]] = defaultdict(list)
+        self._facts_and_errors: dict[Kind, list[Fact]] = defaultdict(list)
         self._indexes: dict[tuple[object, ...], dict[tuple[str, ...], list[Fact]]] = {}
         ordered = [line._replace(node=self.names[line.node]) for line in ordered]
-        self.facts = of_the_majority(sorted([*_facts(ordered), *faults], key=TIME))
+        self.facts = drop_minority_decisions(
+            sorted([*_facts_and_errors(ordered), *faults], key=TIME)
+        )
         for line in ordered:
             self._lines[line.node].append(line)
-        self._programs = {n: {line.program for line in own} for n, own in self._lines.items()}
+        self._programs = {
+            node: {line.program for line in node_lines} for node, node_lines in self._lines.items()
+        }
         self.has_scheduler = self.has(("pacemaker-sched", "pengine"), *self._programs)
         for fact in self.facts:
-            self._facts[fact.kind].append(fact)
+            self._facts_and_errors[fact.kind].append(fact)
 
     def lines(self, node: str, from_s: float = -inf, until_s: float = inf) -> Sequence[Line]:
         """Return what a node logged."""
@@ -59,12 +63,12 @@ class Evidence:
         """Return the facts of a kind whose fields have some values."""
         if (index := self._indexes.get((kind, *same))) is None:
             index = self._indexes[kind, *same] = {}
-            for fact in self._facts[kind]:
+            for fact in self._facts_and_errors[kind]:
                 index.setdefault(tuple(getattr(fact, name) for name in same), []).append(fact)
         return _between(index.get((*same.values(),), []), from_s, until_s)
 
     def first(self, kind: Kind, from_s: float, until_s: float = inf, **same: str) -> Fact | None:
-        """Return the first of `all`."""
+        """Return the earliest fact that `all` would return, or None."""
         return next(iter(self.all(kind, from_s, until_s, **same)), None)
 
     def before(self, kind: Kind, at_s: float, within_s: float = inf, **same: str) -> Fact | None:
@@ -89,23 +93,25 @@ class Evidence:
 
 
 def _between[Timed: (Line, Fact)](items: list[Timed], from_s: float, until_s: float) -> list[Timed]:
+    """Return those of the sorted `items` that lie in a period."""
     return items[bisect_left(items, from_s, key=TIME) : bisect_right(items, until_s, key=TIME)]
 
 
-def _facts(lines: Iterable[Line]) -> Iterator[Fact]:
+def _facts_and_errors(lines: Iterable[Line]) -> Iterator[Fact]:
+    """Yield what `lines` state. An error that is not understood is a fact of its own."""
     for line in lines:
-        if found := [*facts_of(line)]:
-            yield from found
+        if facts := [*facts_of(line)]:
+            yield from facts
         elif is_error(line):
             yield Fact(Kind.ERROR, line, line.node, line.agent_of, line.shape[1])
 
 
-def _names(lines: Sequence[Line]) -> dict[str, str]:
+def _pacemaker_names(lines: Sequence[Line]) -> dict[str, str]:
     """Return Pacemaker's name for each host name. A node logs the results of its own operations."""
     named: dict[str, str] = {}
     results: dict[str, Counter[str]] = defaultdict(Counter)
     for line in lines:
-        if (fact := understood(line._replace(node=""))) and fact.node:
+        if (fact := fact_of(line._replace(node=""))) and fact.node:
             named[short(fact.node)] = fact.node
             if line.text.startswith("Result of"):
                 results[short(line.node)][fact.node] += 1

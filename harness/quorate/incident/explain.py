@@ -9,20 +9,20 @@ from tempfile import TemporaryDirectory
 from time import gmtime, strftime
 
 from quorate.errors import InputError
-from quorate.incident.account import Account, account, why_no_log
+from quorate.incident.account import Account, account_for_files, why_no_log
 from quorate.incident.equal import likeness
 from quorate.incident.evidence import Evidence
 from quorate.incident.incidents import Incident, incidents
 from quorate.incident.inputs import Inputs
 from quorate.incident.line import Line
-from quorate.incident.messages import understood
-from quorate.incident.ranking.novel import MOST, in_order, novel, outstanding
+from quorate.incident.messages import fact_of
+from quorate.incident.ranking.novel import MOST, in_order, outstanding_lines, rare_lines_before
 from quorate.incident.ranking.weights import is_weighty
 from quorate.incident.read.periods import BEFORE_S, MOST_LINES, Periods
 from quorate.incident.read.times import DATED_S, moment
 from quorate.incident.read.unpack import Unpacked
 from quorate.incident.spans import SLACK_S
-from quorate.incident.unseen import unseen, unseen_orders, unseen_shutdowns
+from quorate.incident.unseen import missing_for_incident, unseen_orders, unseen_shutdowns
 from quorate.site.read.source import Place
 from quorate.site.site import short
 from quorate.text import named
@@ -77,34 +77,46 @@ def explain(
         inputs = Inputs(files.configuration, files.inputs)
         periods = Periods(files.logs, progress) if files.logs else None
         if not (periods and any(log.blocks for log in periods.used)):
-            raise InputError(why_no_log(paths, account(files, [], inputs.hide)))
+            raise InputError(why_no_log(paths, account_for_files(files, [], inputs.hide)))
         nodes = sorted({short(node) for log in periods.logs for node in log.nodes})
-        given = account(files, periods.logs, inputs.hide)
-        found = Explanation(nodes, given, *periods.whole, periods.calendar.zone_s)
-        _search(found, periods, inputs, (from_s, until_s), progress)
-    found.unseen += [*_limits(found, periods, inputs), *files.unread, *sorted(inputs.problems)]
-    if from_s > found.until_s or until_s < found.from_s:
-        found.unseen.insert(0, "Any line from the time that --since and --until choose.")
-    else:
-        found.from_s, found.until_s = max(found.from_s, from_s), min(found.until_s, until_s)
-    found.unseen = [*dict.fromkeys(found.unseen)]
-    found.clocks = [
-        f"{node} is {abs(lead_s):.0f} s {'ahead' if lead_s > 0 else 'behind'} in {file}."
-        if abs(lead_s) < DATED_S
-        else f"{file} has no dates; it got those of the events that it shares with other logs."
-        for (file, node), lead_s in periods.leads_s.items()
+        files_read = account_for_files(files, periods.logs, inputs.hide)
+        explanation = Explanation(nodes, files_read, *periods.whole, periods.calendar.zone_s)
+        _add_incidents(explanation, periods, inputs, (from_s, until_s), progress)
+    explanation.unseen += [
+        *_missing_evidence(explanation, periods, inputs),
+        *files.unread,
+        *sorted(inputs.problems),
     ]
-    return found
+    if from_s > explanation.until_s or until_s < explanation.from_s:
+        explanation.unseen.insert(0, "Any line from the time that --since and --until choose.")
+    else:
+        explanation.from_s, explanation.until_s = (
+            max(explanation.from_s, from_s),
+            min(explanation.until_s, until_s),
+        )
+    explanation.unseen = [*dict.fromkeys(explanation.unseen)]
+    explanation.clocks = [
+        _clock_correction(file, node, lead_s) for (file, node), lead_s in periods.leads_s.items()
+    ]
+    return explanation
 
 
-def _search(
-    found: Explanation,
+def _clock_correction(file: str, node: str, lead_s: float) -> str:
+    """Return the sentence for a clock that was `lead_s` ahead of the others in `file`."""
+    if abs(lead_s) >= DATED_S:
+        return f"{file} has no dates; it got those of the events that it shares with other logs."
+    direction = "ahead" if lead_s > 0 else "behind"
+    return f"{node} is {abs(lead_s):.0f} s {direction} in {file}."
+
+
+def _add_incidents(
+    explanation: Explanation,
     periods: Periods,
     inputs: Inputs,
     asked: tuple[float, float],
     progress: Callable[[str], None],
 ) -> None:
-    """Add the incidents, from the newest to the last one that is told."""
+    """Add the incidents to `explanation`, from the newest until there are too many."""
     kinds: set[object] = set()
     for period in periods.between(*asked)[::-1]:
         progress(f"explaining {moment(period[0])} to {moment(period[1])}")
@@ -115,32 +127,37 @@ def _search(
         for incident in incidents(evidence, *within):
             is_first = likeness(incident) not in kinds
             kinds.add(likeness(incident))
-            if len(found.incidents) >= most or len(kinds) > MOST_INCIDENTS:
-                found.earlier_s = incident.until_s
+            if len(explanation.incidents) >= most or len(kinds) > MOST_INCIDENTS:
+                explanation.earlier_s = incident.until_s
                 return
-            found.incidents.append(incident)
-            found.unseen += unseen(evidence, incident, periods)
+            explanation.incidents.append(incident)
+            explanation.unseen += missing_for_incident(evidence, incident, periods)
             if is_first:
-                _add_new(incident, periods)
-            _quote(found, periods, evidence, _places(incident))
-        if not found.incidents:
-            found.unseen += unseen_orders(evidence, *asked)
-            found.unseen += unseen_shutdowns(evidence, *within)
-    if all(chain.is_lesser for incident in found.incidents for chain in incident.chains):
+                _add_rare_lines_before(incident, periods)
+            _add_quotes(explanation, periods, evidence, _quoted_places(incident))
+        if not explanation.incidents:
+            explanation.unseen += unseen_orders(evidence, *asked)
+            explanation.unseen += unseen_shutdowns(evidence, *within)
+    if all(chain.is_lesser for incident in explanation.incidents for chain in incident.chains):
         progress("ranking the other lines")
-        _add_rest(found, periods, inputs, asked)
+        _add_outstanding_lines(explanation, periods, inputs, asked)
 
 
-def _add_new(incident: Incident, periods: Periods) -> None:
-    told = [incident.first, *(link for chain in incident.chains for link in chain.links)]
+def _add_rare_lines_before(incident: Incident, periods: Periods) -> None:
+    """Add to `incident` the rare lines before each chain that needs them."""
+    links = [incident.first, *(link for chain in incident.chains for link in chain.links)]
     first, *others = incident.chains
     for chain in [first, *(chain for chain in others if chain.fetch)][:MOST_SHOWN]:
         near, usual = periods.near(chain.begin_s - BEFORE_S, chain.begin_s + SLACK_S)
         shown = {line.shape for lines in incident.new.values() for line in lines}
-        incident.new[chain] = [e for e in novel(near, usual, chain, told) if e.shape not in shown]
+        incident.new[chain] = [
+            candidate
+            for candidate in rare_lines_before(near, usual, chain, links)
+            if candidate.shape not in shown
+        ]
 
 
-def _places(incident: Incident) -> dict[Place, float]:
+def _quoted_places(incident: Incident) -> dict[Place, float]:
     """Return the lines that an incident names, with their times."""
     links = (incident.first, *(link for chain in incident.chains for link in chain.links))
     return (
@@ -151,47 +168,56 @@ def _places(incident: Incident) -> dict[Place, float]:
     )
 
 
-def _quote(
-    found: Explanation, periods: Periods, evidence: Evidence, places: dict[Place, float]
+def _add_quotes(
+    explanation: Explanation, periods: Periods, evidence: Evidence, places: dict[Place, float]
 ) -> None:
+    """Add the log's own text for each of `places` to `explanation`, without secrets."""
     logs = {log.name: log for log in periods.logs}
     for place, at_s in places.items():
-        if place.file in logs and place not in found.quotes:
+        if place.file in logs and place not in explanation.quotes:
             text = logs[place.file].text(place.line)
-            found.quotes[place] = evidence.inputs.hide(text, evidence.site_at(at_s))
+            explanation.quotes[place] = evidence.inputs.hide(text, evidence.site_at(at_s))
 
 
-def _add_rest(
-    found: Explanation, periods: Periods, inputs: Inputs, asked: tuple[float, float]
+def _add_outstanding_lines(
+    explanation: Explanation, periods: Periods, inputs: Inputs, asked: tuple[float, float]
 ) -> None:
     """Add what stands out in the whole logs. A lesser incident may not be what the reader seeks."""
     lines, usual = periods.whole_logs(*asked)
-    best, notable = outstanding(lines, usual, asked[1])
-    found.aside = [] if found.incidents else notable[:MOST_ASIDE]
-    shown = {e.shape for e in lines if e.place in found.quotes}
-    shown |= {line.shape for line in found.aside[:MOST_SHOWN]}
+    best, notable = outstanding_lines(lines, usual, asked[1])
+    explanation.aside = [] if explanation.incidents else notable[:MOST_ASIDE]
+    shown = {line.shape for line in lines if line.place in explanation.quotes}
+    shown |= {line.shape for line in explanation.aside[:MOST_SHOWN]}
     rare = [line for line in best if line.shape not in shown]
-    told_s = {at_s for each in found.incidents for at_s in (each.from_s, each.until_s)}
-    apart = (e for e in rare if is_weighty(e) and all(abs(e.at_s - s) > SLACK_S for s in told_s))
-    chosen = [*rare[: 0 if found.incidents else MOST], *islice(apart, MOST_SHOWN)]
-    found.rare = in_order([*dict.fromkeys(chosen)][:MOST_SHOWN])
-    places = {line.place: line.at_s for line in (*found.aside, *found.rare)}
-    _quote(found, periods, Evidence(filter(understood, lines), inputs), places)
+    borders_s = {
+        at_s for incident in explanation.incidents for at_s in (incident.from_s, incident.until_s)
+    }
+
+    def is_apart_from_incidents(line: Line) -> bool:
+        return all(abs(line.at_s - at_s) > SLACK_S for at_s in borders_s)
+
+    chosen = [] if explanation.incidents else rare[:MOST]
+    chosen += islice(filter(is_apart_from_incidents, filter(is_weighty, rare)), MOST_SHOWN)
+    explanation.rare = in_order([*dict.fromkeys(chosen)][:MOST_SHOWN])
+    places = {line.place: line.at_s for line in (*explanation.aside, *explanation.rare)}
+    _add_quotes(explanation, periods, Evidence(filter(fact_of, lines), inputs), places)
 
 
-def _limits(found: Explanation, periods: Periods, inputs: Inputs) -> Iterator[str]:
+def _missing_evidence(explanation: Explanation, periods: Periods, inputs: Inputs) -> Iterator[str]:
+    """Yield a sentence for each log, time or incident that the answer lacks."""
     if not any(log.has_stack for log in periods.logs):
-        doubt = "" if found.incidents else " Are these the logs of a cluster node?"
+        doubt = "" if explanation.incidents else " Are these the logs of a cluster node?"
         yield "Any line of Pacemaker or Corosync." + doubt
-    known = inputs.present.nodes if inputs.present and not found.incidents else []
-    if len(known) > len(found.nodes):
-        yield f"The logs of {named([node for node in known if short(node) not in found.nodes])}."
+    known = inputs.present.nodes if inputs.present and not explanation.incidents else []
+    if len(known) > len(explanation.nodes):
+        without_logs = [node for node in known if short(node) not in explanation.nodes]
+        yield f"The logs of {named(without_logs)}."
     yield from periods.guesses
     for log in (log for log in periods.used if log.style == "untimed"):
         yield f"The times of {log.name}: only the order of its lines counts."
-    if found.earlier_s is not None:
-        count = len(found.incidents)
-        until = strftime("%Y-%m-%d %H:%M:%S", gmtime(found.earlier_s + 1))
+    if explanation.earlier_s is not None:
+        count = len(explanation.incidents)
+        until = strftime("%Y-%m-%d %H:%M:%S", gmtime(explanation.earlier_s + 1))
         yield f"Incidents before the last {count}: add `--until '{until}'`."
     for at_s in periods.crowded_s:
         yield f"More than {MOST_LINES:,} lines after {moment(at_s)}: add --since and --until."

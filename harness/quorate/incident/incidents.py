@@ -4,9 +4,9 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from math import inf
 
-from quorate.incident.beginning import beginning
+from quorate.incident.beginning import first_event
 from quorate.incident.chain import Chain, Link
-from quorate.incident.course import Outcome, Step, outcomes, steps
+from quorate.incident.course import Outcome, Step, outcomes, steps_taken
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import Line
 from quorate.incident.messages import Fact, Kind
@@ -45,39 +45,43 @@ class Incident:
 
 
 def incidents(evidence: Evidence, from_s: float = -inf, until_s: float = inf) -> Iterator[Incident]:
-    """Yield them, the newest first.
+    """Yield the incidents of a period, the newest first.
 
     What the administrator has ordered, and went well, is none. Nor is lesser trouble that a later
     incident has as its cause.
     """
-    told: set[Place] = set()
-    for begin_s, end_s in [*_with_news(evidence)][::-1]:
-        found = (
-            all_chains(evidence, begin_s, end_s) if begin_s <= until_s and end_s >= from_s else []
-        )
-        if found and not all(chain.place in told and chain.is_lesser for chain in found):
-            told.update(link.place for chain in found for link in chain.links)
-            yield _incident(evidence, found, begin_s, end_s)
+    explained: set[Place] = set()
+    for begin_s, end_s in reversed(list(_periods_with_news(evidence))):
+        if begin_s > until_s or end_s < from_s:
+            continue
+        chains = all_chains(evidence, begin_s, end_s)
+        if chains and not all(chain.place in explained and chain.is_lesser for chain in chains):
+            explained.update(link.place for chain in chains for link in chain.links)
+            yield _incident_of(evidence, chains, begin_s, end_s)
 
 
-def _with_news(evidence: Evidence) -> Iterator[tuple[float, float]]:
-    """Leave out the episodes in which the scheduler only repeats itself, every 15 minutes."""
+def _periods_with_news(evidence: Evidence) -> Iterator[tuple[float, float]]:
+    """Yield the periods of trouble, but not those in which the scheduler only repeats itself."""
     known: set[tuple[object, ...]] = set()
     for period in _episodes(evidence.facts):
-        facts = {(f.kind, f.node, f.resource, f.action) for f in evidence.facts_between(*period)}
+        facts = {
+            (fact.kind, fact.node, fact.resource, fact.action)
+            for fact in evidence.facts_between(*period)
+        }
         if facts - known or any(kind in EVENTS for kind, *_ in facts):
             yield period
         known |= facts
 
 
 def _episodes(facts: Iterable[Fact]) -> list[tuple[float, float]]:
-    found: list[tuple[float, float]] = []
+    """Return the periods in which `facts` follow each other without a long silence."""
+    periods: list[tuple[float, float]] = []
     waits: set[tuple[str, str]] = set()
     for fact in (fact for fact in facts if fact.kind not in BACKGROUND and not fact.is_of_stranger):
-        if found and fact.at_s - found[-1][1] <= (BUSY_S if waits else IDLE_S):
-            found[-1] = found[-1][0], fact.at_s
+        if periods and fact.at_s - periods[-1][1] <= (BUSY_S if waits else IDLE_S):
+            periods[-1] = periods[-1][0], fact.at_s
         else:
-            found.append((fact.at_s, fact.at_s))
+            periods.append((fact.at_s, fact.at_s))
             waits.clear()
         if fact.kind in WAITING and fact.action not in ("monitor", "probe"):
             waits.add((fact.node, fact.resource))
@@ -85,17 +89,21 @@ def _episodes(facts: Iterable[Fact]) -> list[tuple[float, float]]:
             waits.discard((fact.node, fact.resource))
         elif fact.kind is Kind.IDLE:
             waits.clear()
-    return found
+    return periods
 
 
-def _incident(evidence: Evidence, found: list[Chain], from_s: float, until_s: float) -> Incident:
-    """It begins with its first link, or with the step that led to it."""
-    links = [link for chain in found for link in chain.links[::-1]]
+def _incident_of(
+    evidence: Evidence, chains: list[Chain], from_s: float, until_s: float
+) -> Incident:
+    """Return the incident of `chains`. It begins with their first link, or the step before it."""
+    links = [link for chain in chains for link in chain.links[::-1]]
     recent = [link for link in links if (link.at_s or 0) >= from_s - IDLE_S] or links[-1:]
     first = min(recent, key=lambda link: link.at_s or from_s)
     at_s = first.at_s or from_s
-    taken = [step for step in steps(evidence, from_s, until_s) if step.until_s >= at_s - 0.5]
-    first = beginning(evidence, first, taken)
+    taken = [step for step in steps_taken(evidence, from_s, until_s) if step.until_s >= at_s - 0.5]
+    first = first_event(evidence, first, taken)
     begin_s = min([first.at_s or at_s, *(step.from_s for step in taken)])
     end_s = max([*(link.at_s or at_s for link in recent), *(step.until_s for step in taken)])
-    return Incident(first, begin_s, end_s, found, taken, outcomes(evidence, begin_s - 0.5, until_s))
+    return Incident(
+        first, begin_s, end_s, chains, taken, outcomes(evidence, begin_s - 0.5, until_s)
+    )

@@ -18,7 +18,10 @@ INPUT = re.compile(r"pe-(?:input|warn|error)-\d+(?=(?:\.bz2|\.xml)?$)")
 
 
 class Inputs:
-    """Files are parsed when they are needed. `remote` helps if this machine has no scheduler."""
+    """The cluster's files, and the inputs of its scheduler.
+
+    Files are parsed when they are needed. `remote` helps if this machine has no scheduler.
+    """
 
     def __init__(
         self, configuration: Files, saved: Mapping[str, Path], remote: Scheduler | None = None
@@ -49,6 +52,7 @@ class Inputs:
         return None
 
     def _read(self, name: str, path: Path) -> Site:
+        """Return the input of the scheduler in `path`, or an empty site if it is damaged."""
         try:
             with bz2.open(path) if name.endswith(".bz2") else path.open("rb") as stream:
                 text = stream.read(LARGEST).decode(errors="replace")

@@ -42,35 +42,35 @@ class Line(NamedTuple):
 
     @property
     def is_complaint(self) -> bool:
-        """Whether it reports trouble. A log in plain text has lost the level of most lines."""
+        """Whether the line reports trouble. A plain log has lost the level of most lines."""
         if self.program == "kernel" and NAMES.search(self.text):
             return False
-        return self.level <= ERROR or _tells_trouble(self.text)
+        return self.level <= ERROR or _has_word_of_trouble(self.text)
 
     @property
     def agent_of(self) -> str:
-        """The resource whose agent has logged it, if one has."""
-        found = self.program.endswith(")") and re.fullmatch(r".+\((.+?)(?::\d+)?\)", self.program)
-        return found[1] if found and not self.is_of_vm else ""
+        """The resource whose agent has logged the line, or ""."""
+        match = self.program.endswith(")") and re.fullmatch(r".+\((.+?)(?::\d+)?\)", self.program)
+        return match[1] if match and not self.is_of_vm else ""
 
     @property
     def is_of_vm(self) -> bool:
-        """Whether libvirt or QEMU has logged it."""
+        """Whether libvirt or QEMU has logged the line."""
         return self.program.startswith(VIRTUALIZATION)
 
     @property
     def shape(self) -> tuple[str, str]:
-        """What it has in common with its repetitions: its first words, without any number."""
+        """What the line shares with its repetitions: its program, and its first words."""
         return self.program, _first_words(self.text)
 
     def is_after(self, other: Line) -> bool:
-        """Return whether it is later. Within one tick of a log's clock, their order tells."""
+        """Return whether the line is later than `other`. Within a tick, their order tells."""
         is_below = self.place.file == other.place.file and self.place > other.place
         return self.at_s > other.at_s or (self.at_s == other.at_s and is_below)
 
 
 @lru_cache(maxsize=2**14)
-def _tells_trouble(text: str) -> bool:
+def _has_word_of_trouble(text: str) -> bool:
     return bool(TROUBLE.search(text.lower()))
 
 
@@ -82,8 +82,8 @@ def _first_words(text: str) -> str:
 def message(program: str, text: str, level: int = NOTICE) -> tuple[int, str]:
     """Return the level and the text of a message, the same for syslog and pacemaker.log."""
     text = text.replace("#011", " ").replace("\t", " ").strip()
-    if found := LEVEL.match(text):
-        level, text = LEVELS[found[1].lower()], text[found.end() :]
+    if prefix := LEVEL.match(text):
+        level, text = LEVELS[prefix[1].lower()], text[prefix.end() :]
     if program.startswith(STACK) and not text.endswith("]"):
         text = text.partition(" | ")[0].rstrip()
     return level, text

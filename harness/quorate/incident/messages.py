@@ -9,7 +9,7 @@ from quorate.incident.line import STACK, Line
 from quorate.record.message_kinds import Kind
 from quorate.record.messages import TABLES, rows
 
-__all__ = ["Fact", "Kind", "facts_of", "understood"]
+__all__ = ["Fact", "Kind", "fact_of", "facts_of"]
 
 CHANGE = re.compile(r"([\w-]+)\( (\S+) -> (\S+) \)")
 """The one grammar of DRBD 8 and 9, for example `disk( UpToDate -> Failed )`."""
@@ -34,7 +34,7 @@ class Fact(NamedTuple):
 
     @property
     def at_s(self) -> float:
-        """When it was logged."""
+        """When the line was logged."""
         return self.line.at_s
 
     @property
@@ -53,16 +53,17 @@ class Fact(NamedTuple):
         return bool(re.search(r"\(.*\b(Promoted|Master) ", self.line.text))
 
 
-def understood(line: Line) -> Fact | None:
+def fact_of(line: Line) -> Fact | None:
     """Return what a line states, if it is a known message."""
-    if not (found := _matched(line.program, line.text)):
+    if not (known := _match_message(line.program, line.text)):
         return None
-    return Fact(found[0], line, **{"node": line.node} | found[1])
+    kind, fields = known
+    return Fact(kind, line, **{"node": line.node} | fields)
 
 
 def facts_of(line: Line) -> Iterator[Fact]:
     """Yield all that a line states. DRBD puts several changes into one."""
-    if (fact := understood(line)) and fact.kind is Kind.REPLICA:
+    if (fact := fact_of(line)) and fact.kind is Kind.REPLICA:
         for state, former, value in CHANGE.findall(fact.detail):
             yield fact._replace(action=state, former=former, detail=value)
     elif fact:
@@ -70,22 +71,26 @@ def facts_of(line: Line) -> Iterator[Fact]:
 
 
 @lru_cache(maxsize=2**12)
-def _matched(program: str, text: str) -> tuple[Kind, dict[str, str]] | None:
+def _match_message(program: str, text: str) -> tuple[Kind, dict[str, str]] | None:
+    """Return the kind and the fields of the first known message that `text` matches."""
     for programs in TABLES:
-        if program.startswith(programs) and _any_row(programs).match(text):
-            return next((k, _fields(m)) for k, row in rows(programs) if (m := row.match(text)))
+        if program.startswith(programs) and _pattern_of_all_rows(programs).match(text):
+            for kind, row in rows(programs):
+                if match := row.match(text):
+                    return kind, _fields(match)
     return None
 
 
 @cache
-def _any_row(programs: tuple[str, ...]) -> re.Pattern[str]:
-    """Most lines match no row, and one pattern tells that sooner than all of them."""
+def _pattern_of_all_rows(programs: tuple[str, ...]) -> re.Pattern[str]:
+    """Return one pattern for all messages of `programs`. It is quicker than one for each."""
     unnamed = (re.sub(r"\(\?P<\w+>", "(?:", row.pattern) for _, row in rows(programs))
     return re.compile("|".join(unnamed))
 
 
-def _fields(found: re.Match[str]) -> dict[str, str]:
-    groups = found.groupdict()
+def _fields(match: re.Match[str]) -> dict[str, str]:
+    """Return the groups of `match` as fields of a `Fact`."""
+    groups = match.groupdict()
     if (groups.get("action"), groups.get("interval")) == ("monitor", "0"):
         groups["action"] = "probe"
     if groups.get("resource") == "Corosync":

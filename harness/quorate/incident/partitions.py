@@ -14,10 +14,13 @@ DECISIONS = (Kind.PLANNED, Kind.TRANSITION)
 TIME = attrgetter("at_s")
 
 
-def of_the_majority(facts: list[Fact]) -> list[Fact]:
-    """Return the facts without the plans of a losing side, and with its losses as its own view."""
-    void = {*_before_fencing(facts), *_without_quorum(facts)}
-    views = {*_views(facts)}
+def drop_minority_decisions(facts: list[Fact]) -> list[Fact]:
+    """Return `facts` without the plans of a split's losing side.
+
+    The nodes which that side reports as lost are only out of its sight.
+    """
+    void = {*_plans_before_fencing(facts), *_plans_without_quorum(facts)}
+    views = {*_losses_seen_by_outcasts(facts)}
     kept = (fact for fact in facts if fact.kind not in DECISIONS or fact not in void)
     return [
         fact._replace(kind=Kind.OUT_OF_SIGHT) if fact.kind is Kind.LOST and fact in views else fact
@@ -25,7 +28,7 @@ def of_the_majority(facts: list[Fact]) -> list[Fact]:
     ]
 
 
-def _before_fencing(facts: Sequence[Fact]) -> Iterator[Fact]:
+def _plans_before_fencing(facts: Sequence[Fact]) -> Iterator[Fact]:
     """Yield what a lost node has planned before it was fenced."""
     plans: dict[str, list[Fact]] = {}
     for fact in facts:
@@ -39,7 +42,7 @@ def _before_fencing(facts: Sequence[Fact]) -> Iterator[Fact]:
             plans[fact.line.node].append(fact)
 
 
-def _without_quorum(facts: Sequence[Fact]) -> Iterator[Fact]:
+def _plans_without_quorum(facts: Sequence[Fact]) -> Iterator[Fact]:
     """Yield what a node has planned without quorum, while one that saw it go still had it."""
     alone: set[str] = set()
     survivors: dict[str, set[str]] = defaultdict(set)
@@ -60,27 +63,33 @@ def _without_quorum(facts: Sequence[Fact]) -> Iterator[Fact]:
             yield fact
 
 
-def _views(facts: Sequence[Fact]) -> Iterator[Fact]:
+def _losses_seen_by_outcasts(facts: Sequence[Fact]) -> Iterator[Fact]:
     """Yield the losses that a node reports when it is the one that was cut off."""
-    of: dict[tuple[Kind, str], list[Fact]] = defaultdict(list)
+    by_kind_and_node: dict[tuple[Kind, str], list[Fact]] = defaultdict(list)
     for fact in facts:
-        of[fact.kind, fact.node].append(fact)
+        by_kind_and_node[fact.kind, fact.node].append(fact)
     losses = [fact for fact in facts if fact.kind is Kind.LOST]
     speakers = {fact.line.node for fact in facts}
 
     def is_loser(node: str, at_s: float) -> bool:
-        is_fenced = _within(of[Kind.FENCED, node], at_s - TOGETHER_S, at_s + FENCED_S)
-        return bool(is_fenced or _within(of[Kind.NO_QUORUM, node], at_s - STEP_S, at_s + STEP_S))
+        is_fenced = _within(by_kind_and_node[Kind.FENCED, node], at_s - TOGETHER_S, at_s + FENCED_S)
+        return bool(
+            is_fenced
+            or _within(by_kind_and_node[Kind.NO_QUORUM, node], at_s - STEP_S, at_s + STEP_S)
+        )
 
     for loss in (loss for loss in losses if is_loser(loss.line.node, loss.at_s)):
         node, at_s = loss.line.node, loss.at_s
-        mirrors = _within(of[Kind.LOST, node], at_s - TOGETHER_S, at_s + TOGETHER_S)
-        is_outvoted = any(not is_loser(each.line.node, each.at_s) for each in mirrors)
-        gone = {each.node for each in _within(losses, at_s - 1, at_s + 1) if each.line.node == node}
+        mirrors = _within(by_kind_and_node[Kind.LOST, node], at_s - TOGETHER_S, at_s + TOGETHER_S)
+        is_outvoted = any(not is_loser(mirror.line.node, mirror.at_s) for mirror in mirrors)
+        gone = {
+            other.node for other in _within(losses, at_s - 1, at_s + 1) if other.line.node == node
+        }
         is_isolated = len(gone) > 1 and gone.isdisjoint(speakers)
         if is_isolated or (is_outvoted and not is_loser(loss.node, at_s)):
             yield loss
 
 
 def _within(facts: list[Fact], from_s: float, until_s: float) -> list[Fact]:
+    """Return those of the sorted `facts` that lie in a period."""
     return facts[bisect_left(facts, from_s, key=TIME) : bisect_right(facts, until_s, key=TIME)]

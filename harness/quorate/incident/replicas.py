@@ -5,7 +5,7 @@ from math import inf
 
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import Line
-from quorate.incident.messages import Fact, Kind, understood
+from quorate.incident.messages import Fact, Kind, fact_of
 from quorate.incident.spans import NOTICE_S
 from quorate.record.messages import DRBD
 from quorate.site.site import short
@@ -54,48 +54,62 @@ def is_frozen(change: Fact) -> bool:
     return change.action in ("susp", "susp-io") and change.detail not in ("0", "no", "quorum")
 
 
-def is_same(one: str, other: str) -> bool:
+def is_same_resource(first: str, second: str) -> bool:
     """Return whether two names may be of one resource. 8.4 logs some lines by their device."""
-    if one == other:
+    if first == second:
         return True
-    is_device = [bool(re.fullmatch(r"drbd\d+", name)) for name in (one, other)]
+    is_device = [bool(re.fullmatch(r"drbd\d+", name)) for name in (first, second)]
     return is_device[0] != is_device[1]
 
 
-def changes(
-    evidence: Evidence, of: Fact, state: str, from_s: float = -inf, until_s: float = inf
+def state_changes(
+    evidence: Evidence, fact: Fact, state: str, from_s: float = -inf, until_s: float = inf
 ) -> list[Fact]:
-    """Return the changes of one state of a replica, on the node of a fact."""
-    found = evidence.all(Kind.REPLICA, from_s, until_s, node=of.node, action=state)
-    found = found[-MOST_CHANGES:] if from_s == -inf else found[:MOST_CHANGES]
-    return [change for change in found if is_same(change.resource, of.resource)]
+    """Return the changes of one `state` of the replica that `fact` is about, on its node."""
+    facts = evidence.all(Kind.REPLICA, from_s, until_s, node=fact.node, action=state)
+    facts = facts[-MOST_CHANGES:] if from_s == -inf else facts[:MOST_CHANGES]
+    return [change for change in facts if is_same_resource(change.resource, fact.resource)]
 
 
 def other_end(evidence: Evidence, broken: Fact) -> Fact | None:
     """Return the line in which the peer has lost the same connection. Only DRBD 9 names it."""
     period = broken.at_s - NOTICE_S, broken.at_s + NOTICE_S
-    for each in evidence.all(Kind.REPLICA, *period, action="conn"):
-        is_peer = short(broken.target) in ("", short(each.node)) and each.node != broken.node
-        if is_peer and each.detail in BROKEN and short(each.target) in ("", short(broken.node)):
-            return each
+    for change in evidence.all(Kind.REPLICA, *period, action="conn"):
+        is_peer = short(broken.target) in ("", short(change.node)) and change.node != broken.node
+        if is_peer and change.detail in BROKEN and short(change.target) in ("", short(broken.node)):
+            return change
     return None
 
 
-def present(evidence: Evidence, node: str, at_s: float, *states: str) -> list[Fact]:
+def current_states(evidence: Evidence, node: str, at_s: float, *states: str) -> list[Fact]:
     """Return the last change of some states for each replica of a node, since its boot."""
     boots = evidence.all(Kind.BOOTED, until_s=at_s, node=node)
     from_s = boots[-1].at_s if boots else -inf
-    found = (evidence.all(Kind.REPLICA, from_s, at_s, node=node, action=state) for state in states)
-    return [*{each.resource: each for some in found for each in some[-MOST_CHANGES:]}.values()]
+    last_by_resource = {}
+    for state in states:
+        for change in evidence.all(Kind.REPLICA, from_s, at_s, node=node, action=state)[
+            -MOST_CHANGES:
+        ]:
+            last_by_resource[change.resource] = change
+    return list(last_by_resource.values())
 
 
-def remarks(evidence: Evidence, of: Fact, before_s: float, after_s: float) -> list[Line]:
-    """Return DRBD's complaints about a resource around a fact."""
-    return [
-        line
-        for line in evidence.lines(of.node, of.at_s - before_s, of.at_s + after_s)
-        if (found := PREFIX.match(line.text)) and is_same(found["resource"], of.resource)
-        if not of.target or found["target"] in (None, of.target)
-        if line.is_complaint or REMARK.search(line.text)
-        if not (understood(line) or ROUTINE.search(line.text) or " -> " in line.text)
-    ]
+def drbd_complaints(evidence: Evidence, fact: Fact, before_s: float, after_s: float) -> list[Line]:
+    """Return DRBD's complaints about the resource of `fact`, around its time."""
+    lines = evidence.lines(fact.node, fact.at_s - before_s, fact.at_s + after_s)
+    return [line for line in lines if _is_about_replica(line, fact) and _is_remark(line)]
+
+
+def _is_about_replica(line: Line, fact: Fact) -> bool:
+    """Return whether `line` is DRBD's, about the resource and the peer of `fact`."""
+    prefix = PREFIX.match(line.text)
+    if not prefix or not is_same_resource(prefix["resource"], fact.resource):
+        return False
+    return not fact.target or prefix["target"] in (None, fact.target)
+
+
+def _is_remark(line: Line) -> bool:
+    """Return whether a `line` of DRBD complains, and is no change of a state and no routine."""
+    if not (line.is_complaint or REMARK.search(line.text)):
+        return False
+    return not (fact_of(line) or ROUTINE.search(line.text) or " -> " in line.text)

@@ -56,17 +56,17 @@ AGENT = "the agent"
 LONGEST = 300
 
 
-def quoted(evidence: Evidence, line: Line, fix: Fix = "") -> Chain:
-    """Return a line as a link."""
+def quote_as_cause(evidence: Evidence, line: Line, fix: Fix = "") -> Chain:
+    """Return a chain of one link, which quotes `line` and names its program and node."""
     who = "the kernel" if line.program == "kernel" else line.program or "a program"
-    return logged(f'{who} on {line.node} reported "{safe(evidence, line)}"', line, fix)
+    return logged(f'{who} on {line.node} reported "{safe_text(evidence, line)}"', line, fix)
 
 
-def safe(evidence: Evidence, line: Line, text: str | None = None) -> str:
-    """Return a line or a part of it without secrets. All that is quoted goes through here."""
+def safe_text(evidence: Evidence, line: Line, text: str | None = None) -> str:
+    """Return `line`, or its part `text`, short and without secrets. All quotes come here."""
     text = evidence.inputs.hide(line.text if text is None else text, evidence.site_at(line.at_s))
     text = " ".join(re.sub("#01[12]", " ", text).split())
-    reasons = [found.end() for found in REASON.finditer(text)]
+    reasons = [match.end() for match in REASON.finditer(text)]
     if len(text) > LONGEST and reasons and reasons[-1] > LONGEST - 50:  # keep the last reason
         end = text[reasons[-1] - LONGEST // 3 :].partition(" ")[2]
         return f"{_cut(text, LONGEST // 2)} {_cut(end, LONGEST // 2)}".rstrip(".")
@@ -79,7 +79,7 @@ def _cut(text: str, length: int) -> str:
 
 def what_is_missing(evidence: Evidence, line: Line, resource: str) -> str:
     """Return the fix for a complaint that names a thing which does not exist."""
-    text = safe(evidence, line)
+    text = safe_text(evidence, line)
     names = [name for name in NAMED.findall(text) if name != resource]
     if not (names and MISSING.search(text)):
         return ""
@@ -87,36 +87,35 @@ def what_is_missing(evidence: Evidence, line: Line, resource: str) -> str:
         return f"Start the daemon that listens on {names[-1]} on {line.node}."
     is_bridge = re.search(r"(?i)bridge|interface MTU", text)
     thing = f"the bridge {names[-1]}" if is_bridge else names[-1]
-    whose = resource and f" of {resource}"
+    whose = f" of {resource}" if resource else ""
     return f"Provide {thing}, or correct that name in the settings{whose} on {line.node}."
 
 
-def about(evidence: Evidence, failure: Fact, from_s: float, until_s: float) -> list[Line]:
-    """Return the complaints about a resource on the node of a failure."""
+def complaints_about(
+    evidence: Evidence, failure: Fact, from_s: float, until_s: float
+) -> list[Line]:
+    """Return the complaints about the resource of `failure` on its node, in a period."""
     lines, name = evidence.lines(failure.line.node, from_s, until_s), failure.resource
     if failure.action in ("reboot", "off"):
-        return [*_of_device(evidence, failure, lines)]
+        return [*_fence_agent_complaints(evidence, failure, lines)]
     lines = evidence.lines(failure.node, from_s, until_s)
     if evidence.is_fence_device(failure):
-        return [*_of_device(evidence, failure, lines)]
-    others = []
-    found = [
-        *_printed(
-            lines,
-            rf"(.+-)?{re.escape(name)}(:\d+)?_{failure.action}_\d+|{re.escape(name)}_monitor_0",
-        )
-    ]
+        return [*_fence_agent_complaints(evidence, failure, lines)]
+    escaped = re.escape(name)
+    operation = rf"(.+-)?{escaped}(:\d+)?_{failure.action}_\d+|{escaped}_monitor_0"
+    of_agent = list(_agent_output(lines, operation))
+    of_others = []
     for line in lines:
         if line.program.startswith((*STACK, *VISITORS)) or not line.is_complaint:
             continue
-        if line.agent_of:
-            found += [line] if line.agent_of == name and line.level < INFO else []
-        elif not is_noise(line):
-            others.append(line)
-    return found + naming(evidence, failure, others)
+        if line.agent_of == name and line.agent_of and line.level < INFO:
+            of_agent.append(line)
+        elif not line.agent_of and not is_noise(line):
+            of_others.append(line)
+    return of_agent + lines_naming_resource(evidence, failure, of_others)
 
 
-def is_known(evidence: Evidence, failure: Fact) -> bool:
+def is_agent_known(evidence: Evidence, failure: Fact) -> bool:
     """Return whether the CIB or a line tells which agent a resource has."""
     site = evidence.site_at(failure.at_s)
     if site and failure.resource in site.cib.resources:
@@ -124,15 +123,15 @@ def is_known(evidence: Evidence, failure: Fact) -> bool:
     return any(f"({failure.resource})" in name for name in evidence.programs(failure.node))
 
 
-def printed(line: Line) -> Line:
+def as_agent_output(line: Line) -> Line:
     """Return a line in which Pacemaker passes on an agent's output as the agent's own."""
-    return next(_printed([line], ""), line)
+    return next(_agent_output([line], ""), line)
 
 
-def naming(evidence: Evidence, fact: Fact, lines: Iterable[Line]) -> list[Line]:
+def lines_naming_resource(evidence: Evidence, fact: Fact, lines: Iterable[Line]) -> list[Line]:
     """Return the lines that name the software of a resource, and none of its siblings."""
-    names, strangers = _names(evidence, fact)
-    worded = ((line, _words(f"{line.program} {line.text}")) for line in lines)
+    names, strangers = _resource_and_sibling_words(evidence, fact)
+    worded = ((line, _words_of(f"{line.program} {line.text}")) for line in lines)
     return [line for line, words in worded if words & names and not words & strangers]
 
 
@@ -145,31 +144,38 @@ def most_telling(lines: Sequence[Line]) -> Line | None:
         if line.level <= ERROR and line.agent_of and line.text not in stated
         if TROUBLE.search(line.text.lower())
     ]
-    topics = {word for word in _words(" ".join(errors)) - VAGUE if not TROUBLE.search(word)}
+    topics = {word for word in _words_of(" ".join(errors)) - VAGUE if not TROUBLE.search(word)}
 
     def rank(line: Line) -> tuple[bool, bool, bool, float]:
-        """An agent that logs its error may print others, about something else."""
-        is_aside = bool(errors) and line.program == AGENT and topics.isdisjoint(_words(line.text))
+        """Rank a line, the best lowest.
+
+        An agent that logs its error may print others, about something else.
+        """
+        is_aside = (
+            bool(errors) and line.program == AGENT and topics.isdisjoint(_words_of(line.text))
+        )
         is_stray = line.level == WARNING or is_aside
         return is_stray, not REASON.search(line.text), line.program != "kernel", line.at_s
 
     return min(lines, key=rank, default=None)
 
 
-def _printed(lines: Iterable[Line], source: str) -> Iterator[Line]:
+def _agent_output(lines: Iterable[Line], source: str) -> Iterator[Line]:
+    """Yield the complaints that an agent printed, if its operation matches `source`."""
     for line in lines:
         text = OLD_OUTPUT.sub(r"\1_\2_0:0 [ \3 ]", line.text)
-        found = line.program.startswith(STACK) and OUTPUT.match(text)
-        for text in found["text"].split("\\n") if found and re.match(source, found["of"]) else ():
-            yield from _complaint(line._replace(program=AGENT, text=text))
+        output = line.program.startswith(STACK) and OUTPUT.match(text)
+        if output and re.match(source, output["of"]):
+            for row in output["text"].split("\\n"):
+                yield from _complaint_in_output(line._replace(program=AGENT, text=row))
 
 
-def _complaint(output: Line) -> Iterator[Line]:
+def _complaint_in_output(output: Line) -> Iterator[Line]:
     """Yield a line of an agent's output with its own level, if it complains."""
     text = output.text
     level = ERROR if "exit-reason" in text else WARNING if "warn" in text.lower() else INFO
-    if own := LOGGED.match(text):
-        level, text = max(LEVELS[own[1].lower()], ERROR), text[own.end() :]
+    if prefix := LOGGED.match(text):
+        level, text = max(LEVELS[prefix[1].lower()], ERROR), text[prefix.end() :]
         if level >= INFO:
             return
     output = output._replace(level=level)
@@ -177,28 +183,38 @@ def _complaint(output: Line) -> Iterator[Line]:
         yield output._replace(text=text)
 
 
-def _of_device(evidence: Evidence, failure: Fact, lines: Sequence[Line]) -> Iterator[Line]:
+def _fence_agent_complaints(
+    evidence: Evidence, failure: Fact, lines: Sequence[Line]
+) -> Iterator[Line]:
+    """Yield the complaints of the fence agent behind `failure`."""
     site = evidence.site_at(failure.at_s)
     device = site and site.cib.resources.get(failure.resource)
     agent = re.escape(device.type) if device else "fence_|external/"
-    yield from _printed(lines, rf"{agent}|{re.escape(failure.resource)}(_|$)")
+    yield from _agent_output(lines, rf"{agent}|{re.escape(failure.resource)}(_|$)")
     yield from (line for line in lines if re.search(agent, line.program) and line.is_complaint)
 
 
-def _names(evidence: Evidence, failure: Fact) -> tuple[set[str], set[str]]:
+def _resource_and_sibling_words(evidence: Evidence, failure: Fact) -> tuple[set[str], set[str]]:
     """Return the words that make a line one about the resource, and those of its siblings."""
     site, name = evidence.site_at(failure.at_s), failure.resource
     if site and (resource := site.cib.resources.get(name)):
-        agents, siblings = {resource.type}, [each.id for each in site.cib.of_type(resource.type)]
+        agents, siblings = (
+            {resource.type},
+            [sibling.id for sibling in site.cib.of_type(resource.type)],
+        )
     else:
         programs = evidence.programs(failure.node)
-        agents, siblings = {p.partition("(")[0] for p in programs if f"({name})" in p}, []
+        agents, siblings = (
+            {program.partition("(")[0] for program in programs if f"({name})" in program},
+            [],
+        )
         if not agents and ("mote" in failure.action or f"{name}:" in failure.line.text):
             agents = {name, "drbd"}  # the only promotable resource for which the kernel speaks
     below = (BELOW.get(agent.lower(), "") for agent in agents)
-    names = _words(" ".join((*(agents or [name]), *below))) - VAGUE - _words(failure.node)
-    return names, _words(" ".join(siblings)) - names - _words(name) - VAGUE
+    names = _words_of(" ".join((*(agents or [name]), *below))) - VAGUE - _words_of(failure.node)
+    return names, _words_of(" ".join(siblings)) - names - _words_of(name) - VAGUE
 
 
-def _words(text: str) -> set[str]:
+def _words_of(text: str) -> set[str]:
+    """Return the words of `text` that have three letters or more, in lower case."""
     return {*re.findall(r"[a-z]{3,}", text.lower())}

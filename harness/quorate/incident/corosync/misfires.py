@@ -22,9 +22,9 @@ def misfire(evidence: Evidence, node: str, from_s: float, until_s: float) -> Cha
             continue
         answer = evidence.first(Kind.FENCE_ASKED, request.at_s - LAST_S, down_s, node=node)
         if not answer:
-            return _wrong_plug(evidence, node, request)
+            return _wrong_plug_chain(evidence, node, request)
         if answer.line.node == request.node and _went_down_s(evidence, request.node, answer):
-            return _race(evidence, min(request, answer, key=lambda fact: fact.at_s))
+            return _fence_race_chain(evidence, min(request, answer, key=lambda fact: fact.at_s))
     return Chain()
 
 
@@ -43,7 +43,8 @@ def _went_down_s(evidence: Evidence, node: str, request: Fact) -> float | None:
     return max(times_s[-1], request.at_s) + SLACK_S
 
 
-def _wrong_plug(evidence: Evidence, node: str, request: Fact) -> Chain:
+def _wrong_plug_chain(evidence: Evidence, node: str, request: Fact) -> Chain:
+    """Return the chain of `node`, which the fencing `request` for another node has hit."""
     target, site = request.node, evidence.site_at(request.at_s)
     effect = logged(f"{node} went down, and nobody had asked for its fencing", request.line)
     effect = effect.of(node)
@@ -53,10 +54,10 @@ def _wrong_plug(evidence: Evidence, node: str, request: Fact) -> Chain:
         f"Check that the address and plug in the fence device of {target} are not those of {node}."
     )
     cause = logged(f"the fencing of {target}{through} hit {node}", request.line, fix)
-    return effect.because(cause).because(_swapped(evidence, site, target, node))
+    return effect.because(cause).because(_swapped_device_mistake(evidence, site, target, node))
 
 
-def _swapped(evidence: Evidence, site: Site | None, target: str, node: str) -> Chain:
+def _swapped_device_mistake(evidence: Evidence, site: Site | None, target: str, node: str) -> Chain:
     """Return the mistake in the target's device, or else one that names the node that was hit.
 
     In a twin, each of two swapped devices maps both nodes. Its host list says whose device it is.
@@ -64,11 +65,12 @@ def _swapped(evidence: Evidence, site: Site | None, target: str, node: str) -> C
     devices = fencing.devices(site) if site else []
     listing = [device.id for device in devices if target.lower() in host_list(device)]
     hits = f"^{re.escape(target)} {re.escape(node)}$"
-    found = mistake(evidence, site, SWAPPED, *listing, of=hits)
-    return found or mistake(evidence, site, SWAPPED, node)
+    in_own_device = mistake(evidence, site, SWAPPED, *listing, of=hits)
+    return in_own_device or mistake(evidence, site, SWAPPED, node)
 
 
-def _race(evidence: Evidence, first: Fact) -> Chain:
+def _fence_race_chain(evidence: Evidence, first: Fact) -> Chain:
+    """Return the chain of two nodes that fenced each other. `first` is the earlier request."""
     nodes = " and ".join(sorted((first.node, first.line.node)))
     effect = logged(f"{nodes} fenced each other", first.line).of(first.node, first.line.node)
     fix = "Give one fence device a pcmk_delay_base that is longer than a fencing takes."

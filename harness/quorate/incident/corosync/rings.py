@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 
 from quorate.incident.chain import Chain, logged, not_found
-from quorate.incident.corosync.membership import pause
+from quorate.incident.corosync.membership import pause_behind_loss
 from quorate.incident.corosync.paths import why_cut
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.node.complaints import SLOWING, complaint, of_network
+from quorate.incident.node.complaints import SLOWING, deepest_complaint, network_complaint
 from quorate.incident.spans import DETECTION_S, LAST_S
 
 FLAP_S = 30.0
@@ -33,13 +33,15 @@ def dropped_members(evidence: Evidence, from_s: float, until_s: float) -> Iterat
     node, at_s = first.node, first.at_s
     lost = f"the node with the id {first.detail}" if first.detail else "Corosync's token"
     token = evidence.before(Kind.TOKEN_LOST, at_s, DETECTION_S, node=node) or first
-    nodes = sorted({*evidence.names.values()}, key=lambda each: each != node)
-    pauses = (pause(evidence, first._replace(node=each), from_s) for each in nodes)
-    slow = (complaint(evidence, each, token.at_s - LAST_S, at_s, SLOWING) for each in nodes)
-    cause = next(filter(None, pauses), None) or of_network(evidence, token.at_s, *nodes)
+    nodes = sorted({*evidence.names.values()}, key=lambda member: member != node)
+    pauses = (pause_behind_loss(evidence, first._replace(node=member), from_s) for member in nodes)
+    slow = (
+        deepest_complaint(evidence, member, token.at_s - LAST_S, at_s, SLOWING) for member in nodes
+    )
+    cause = next(filter(None, pauses), None) or network_complaint(evidence, token.at_s, *nodes)
     cause = cause or next(filter(None, slow), Chain())
     cause = cause or why_cut(evidence, token)
-    is_whole = nodes[1:] and all(evidence.has("kernel", each) for each in nodes)
+    is_whole = len(nodes) > 1 and all(evidence.has("kernel", member) for member in nodes)
     wanted = not_found("the log of the switch" if is_whole else "the journal of each node")
     yield logged(f"{node} lost {lost}", first.line).of(node).because(cause or wanted)
 
@@ -57,12 +59,15 @@ def lost_rings(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Ch
             what = f"went down {count} times" if is_back else "was down"
             fix = f"Check the cable, switch port and firewall of link {down.detail}."
             effect = logged(f"link {down.detail} of Corosync on {down.node} {what}", down.line, fix)
-            cause = of_network(evidence, down.at_s, *sorted({each.node for each in downs}))
+            cause = network_complaint(evidence, down.at_s, *sorted({fact.node for fact in downs}))
             cause = cause or why_cut(evidence, down)
             yield effect.of(down.node).because(cause or not_found("the log of the switch"))
             return
 
 
 def _has_left(evidence: Evidence, down: Fact) -> bool:
-    """A member that leaves in order makes a new membership, and then its links go down."""
+    """Return whether the link went `down` only because its member had left.
+
+    A member that leaves in order makes a new membership, and then its links go down.
+    """
     return bool(evidence.before(Kind.MEMBERS, down.at_s, FLAP_S, node=down.node))

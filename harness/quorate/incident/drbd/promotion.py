@@ -13,7 +13,13 @@ from quorate.incident.drbd.losses import (
 )
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.replicas import UNCONNECTED, changes, is_same, may_be_disk_error, present
+from quorate.incident.replicas import (
+    UNCONNECTED,
+    current_states,
+    is_same_resource,
+    may_be_disk_error,
+    state_changes,
+)
 from quorate.incident.spans import RECOVERY_S, SLACK_S
 
 WAIT_S = 60.0
@@ -43,20 +49,32 @@ def _alone_s(evidence: Evidence, disk: Fact) -> float:
     """Return for how long the log shows neither a peer nor another state of that disk."""
     from_s = disk.at_s
     ends = [
-        *(each for each in changes(evidence, disk, "disk", from_s) if each.former == disk.detail),
-        *(e for e in changes(evidence, disk, "conn", from_s) if e.detail not in UNCONNECTED),
+        *(
+            change
+            for change in state_changes(evidence, disk, "disk", from_s)
+            if change.former == disk.detail
+        ),
+        *(
+            change
+            for change in state_changes(evidence, disk, "conn", from_s)
+            if change.detail not in UNCONNECTED
+        ),
         *evidence.all(Kind.BOOTED, from_s, node=disk.node, detail="Linux"),
     ]
-    return min(each.at_s for each in ends or evidence.lines(disk.node, from_s)[-1:]) - from_s
+    return min(end.at_s for end in ends or evidence.lines(disk.node, from_s)[-1:]) - from_s
 
 
 def why_unusable(evidence: Evidence, node: str, at_s: float, names: Collection[str]) -> Chain:
     """Return what keeps DRBD on a node from being promoted for some resources of Pacemaker."""
     if cause := why_outvoted(evidence, node, at_s, names):
         return cause
-    disks = present(evidence, node, at_s, "disk")
-    stale = [d for d in disks if d.detail in ("Outdated", "Inconsistent") or d.former == "Failed"]
-    serves = partial(_serves, evidence, names=names)
+    disks = current_states(evidence, node, at_s, "disk")
+    stale = [
+        disk
+        for disk in disks
+        if disk.detail in ("Outdated", "Inconsistent") or disk.former == "Failed"
+    ]
+    serves = partial(_may_serve_resources, evidence, names=names)
     for disk in (disk for disk in stale if serves(disk.resource)):
         if cause := _why_stale(evidence, disk, at_s):
             return cause
@@ -72,12 +90,14 @@ def why_unusable(evidence: Evidence, node: str, at_s: float, names: Collection[s
 
 def why_outvoted(evidence: Evidence, node: str, at_s: float, names: Collection[str]) -> Chain:
     """Return why DRBD on a node has no quorum for some resources of Pacemaker."""
-    lost = (each for each in present(evidence, node, at_s, "quorum") if each.detail == "no")
-    own = (each for each in lost if _serves(evidence, each.resource, names))
-    return next((why_without_quorum(evidence, each) for each in own), Chain())
+    lost = (
+        change for change in current_states(evidence, node, at_s, "quorum") if change.detail == "no"
+    )
+    serving = (change for change in lost if _may_serve_resources(evidence, change.resource, names))
+    return next((why_without_quorum(evidence, change) for change in serving), Chain())
 
 
-def _serves(evidence: Evidence, replica: str, names: Collection[str]) -> bool:
+def _may_serve_resources(evidence: Evidence, replica: str, names: Collection[str]) -> bool:
     """Return whether DRBD has only one resource, or else one with a name like theirs."""
     known = {change.resource for change in evidence.all(Kind.REPLICA)}
     devices = {name for name in known if re.fullmatch(r"drbd\d+", name)}
@@ -86,26 +106,32 @@ def _serves(evidence: Evidence, replica: str, names: Collection[str]) -> bool:
 
 
 def _why_constrained(evidence: Evidence, placed: Fact, node: str) -> Chain:
+    """Return the chain of a constraint that a fence-peer handler has `placed` against `node`."""
     text = f"the fence-peer handler on {placed.node} had placed the constraint {placed.detail}"
     fix = f"The data on {node} may be old. Bring {placed.node} back, and let DRBD resynchronize."
     calls = evidence.all(Kind.HANDLER, until_s=placed.at_s, node=placed.node)
-    own = [call for call in calls if f"-{call.resource}-" in placed.detail]
-    cause = last_break(evidence, own[-1]) if own else Chain()
+    calls_of_resource = [call for call in calls if f"-{call.resource}-" in placed.detail]
+    cause = last_break(evidence, calls_of_resource[-1]) if calls_of_resource else Chain()
     return Chain(logged(text, placed.line).because(cause).links).with_fix(fix)
 
 
 def _why_stale(evidence: Evidence, disk: Fact, at_s: float) -> Chain:
+    """Return why a replica's `disk` is not up to date at `at_s`."""
     node, name = disk.node, disk.resource
     if may_be_disk_error(disk) and (cause := why_detached(evidence, disk)):
         return cause
     if disk.former == "Failed":
-        failed = [f for f in changes(evidence, disk, "disk", until_s=at_s) if f.detail == "Failed"]
+        failed = [
+            change
+            for change in state_changes(evidence, disk, "disk", until_s=at_s)
+            if change.detail == "Failed"
+        ]
         return why_detached(evidence, failed[-1]) if failed else Chain()
     fix = f"Connect {name} to a peer that is UpToDate, and wait for the end of the resync."
     effect = logged(f"the replica of {name} on {node} was {disk.detail}", disk.line, fix)
     syncs = evidence.all(Kind.REPLICA, disk.at_s - SLACK_S, at_s, node=node, detail="SyncTarget")
-    if own := [each for each in syncs if is_same(each.resource, name)]:
-        return effect.because(logged("its resync had not ended", own[-1].line))
+    if syncs_of_replica := [sync for sync in syncs if is_same_resource(sync.resource, name)]:
+        return effect.because(logged("its resync had not ended", syncs_of_replica[-1].line))
     return effect.because(last_break(evidence, disk))
 
 
@@ -113,7 +139,7 @@ def why_diverged(evidence: Evidence, split: Fact) -> Chain:
     """Return the promotion without a connection that led to a split brain."""
     promotions = evidence.all(Kind.REPLICA, until_s=split.at_s, action="role", detail="Primary")
     for promotion in promotions[::-1]:
-        if is_same(promotion.resource, split.resource) and (
+        if is_same_resource(promotion.resource, split.resource) and (
             lost := last_break(evidence, promotion)
         ):
             text = f"{promotion.node} was promoted without its peer"

@@ -1,1 +1,4 @@
-"""Why a node was fenced, or was not."""
+"""Why a node was fenced, was not fenced, or was fenced late.
+
+In go the evidence and the `Fact` of a fencing, out comes a `Chain`. Read `causes.py` first.
+"""

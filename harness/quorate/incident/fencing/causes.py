@@ -5,9 +5,15 @@ import re
 from quorate.incident import words
 from quorate.incident.advice import check_fence_device
 from quorate.incident.chain import Chain, logged, not_found
-from quorate.incident.corosync.membership import injected, loss_of, losses, shutdown_of, why_lost
+from quorate.incident.corosync.membership import (
+    injected_fault,
+    loss_of,
+    node_losses,
+    shutdown_of,
+    why_lost,
+)
 from quorate.incident.corosync.quorum import why_no_quorum
-from quorate.incident.drbd.losses import why_handled
+from quorate.incident.drbd.losses import why_handler_was_called
 from quorate.incident.evidence import Evidence
 from quorate.incident.fencing.reasons import other_reason, stated_reason
 from quorate.incident.messages import Fact, Kind
@@ -43,29 +49,26 @@ def decision_of(evidence: Evidence, fencing: Fact) -> Fact | None:
     """Return the scheduler's first reason since the node was last fenced."""
     earlier = evidence.all(Kind.FENCED, until_s=fencing.at_s - REPLY_S, node=fencing.node)
     from_s = max([fencing.at_s - RECHECK_S, *(fact.at_s + SLACK_S for fact in earlier)])
-    found = evidence.all(Kind.UNCLEAN, from_s, fencing.at_s + SLACK_S, node=fencing.node)
+    decisions = evidence.all(Kind.UNCLEAN, from_s, fencing.at_s + SLACK_S, node=fencing.node)
     return min(
-        found, key=lambda fact: not fact.detail or "thought to be" in fact.detail, default=None
+        decisions, key=lambda fact: not fact.detail or "thought to be" in fact.detail, default=None
     )
 
 
 def _why_decided(evidence: Evidence, fencing: Fact) -> Chain:
+    """Return why the cluster or a client has decided on `fencing`."""
     node, decision = fencing.node, decision_of(evidence, fencing)
     request = evidence.before(Kind.FENCE_ASKED, fencing.at_s, RECHECK_S, node=node) or fencing
     at_s = min(request.at_s, (decision or request).at_s)
     loss = loss_of(evidence, node, at_s)
-    if loss and (
-        at_s - loss.at_s >= (RECHECK_S if decision else LAST_S)
-        or evidence.first(Kind.FENCED, loss.at_s, at_s - SLACK_S, node=node)
-        or evidence.first(Kind.JOINED, loss.at_s + SLACK_S, at_s - LAST_S, node=node)
-    ):
-        loss = None  # that one is over
-    client = _client(request, fencing)
+    if loss and _is_loss_over(evidence, loss, at_s, RECHECK_S if decision else LAST_S):
+        loss = None
+    client = _foreign_request(request, fencing)
     is_first = not (decision and decision.at_s < request.at_s - SLACK_S)
     token = loss and evidence.before(Kind.TOKEN_LOST, loss.at_s, DETECTION_S)
     if client and is_first and not (loss and (token or loss).at_s < request.at_s):
         return _why_asked(evidence, client)
-    if failure := _failure(evidence, node, at_s, decision):
+    if failure := _failure_behind_fencing(evidence, node, at_s, decision):
         return why_failed(evidence, failure)
     if decision and (stated := stated_reason(evidence, decision)):
         return stated
@@ -79,37 +82,52 @@ def _why_decided(evidence: Evidence, fencing: Fact) -> Chain:
     return other_reason(evidence, decision) if decision else not_found(wanted)
 
 
-def _client(*facts: Fact) -> Fact | None:
+def _is_loss_over(evidence: Evidence, loss: Fact, at_s: float, lasts_s: float) -> bool:
+    """Return whether `loss` is older than `lasts_s` at `at_s`, or its node is fenced or back."""
+    return bool(
+        at_s - loss.at_s >= lasts_s
+        or evidence.first(Kind.FENCED, loss.at_s, at_s - SLACK_S, node=loss.node)
+        or evidence.first(Kind.JOINED, loss.at_s + SLACK_S, at_s - LAST_S, node=loss.node)
+    )
+
+
+def _foreign_request(*facts: Fact) -> Fact | None:
     """Return the line that names a program other than Pacemaker as the one that asked."""
     return next(
-        (f for f in facts if f.kind is not Kind.UNCLEAN and f.detail not in CONTROLLER), None
+        (fact for fact in facts if fact.kind is not Kind.UNCLEAN and fact.detail not in CONTROLLER),
+        None,
     )
 
 
 def _why_asked(evidence: Evidence, request: Fact) -> Chain:
-    if fault := injected(evidence, request.node, request.at_s - STEP_S, request.at_s + SLACK_S):
+    """Return the chain of a `request` for a fencing that did not come from the scheduler."""
+    if fault := injected_fault(
+        evidence, request.node, request.at_s - STEP_S, request.at_s + SLACK_S
+    ):
         return fault
     fix = f"Find out who ran {request.detail}: the administrator, DLM or a handler of DRBD."
     effect = logged(f"{request.detail} asked for it", request.line, fix)
     handlers = evidence.all(Kind.HANDLER, request.at_s - NOTICE_S, request.at_s + 1)
     callers = [handler for handler in handlers if handler.node != request.node]
-    return effect.because(why_handled(evidence, callers[0])) if callers else effect
+    return effect.because(why_handler_was_called(evidence, callers[0])) if callers else effect
 
 
-def _failure(evidence: Evidence, node: str, at_s: float, decision: Fact | None) -> Fact | None:
+def _failure_behind_fencing(
+    evidence: Evidence, node: str, at_s: float, decision: Fact | None
+) -> Fact | None:
     """Return the failed operation. A DC that is fenced may have lost its reason with its log."""
     reason = decision.detail if decision else ""
     if decision and (named := re.match(r"([^\s:]+)\S* failed there", reason)):
-        found = failures(evidence, 0, at_s + SLACK_S, node=node, resource=named[1])
-        found = found or [Fact(Kind.FAILED, decision.line, node, named[1], "operation")]
+        candidates = failures(evidence, 0, at_s + SLACK_S, node=node, resource=named[1])
+        candidates = candidates or [Fact(Kind.FAILED, decision.line, node, named[1], "operation")]
     elif re.search(r"unrecoverable|(?:container|guest).* (?:failed|unclean)", reason):
         recent = failures(evidence, at_s - RECOVERY_S, at_s + SLACK_S)  # of its connection or VM
-        found = [fact for fact in recent if fact.resource == node] or recent
+        candidates = [fact for fact in recent if fact.resource == node] or recent
     else:
-        found = failures(evidence, at_s - LAST_S, at_s + SLACK_S, node=node, action="stop")
-        if not found and "resource failure" in reason:
-            found = failures(evidence, 0, at_s + SLACK_S, node=node)
-    return found[-1] if found else None
+        candidates = failures(evidence, at_s - LAST_S, at_s + SLACK_S, node=node, action="stop")
+        if not candidates and "resource failure" in reason:
+            candidates = failures(evidence, 0, at_s + SLACK_S, node=node)
+    return candidates[-1] if candidates else None
 
 
 def why_not_fenced(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
@@ -125,14 +143,15 @@ def why_not_fenced(evidence: Evidence, node: str, from_s: float, until_s: float)
 def _why_no_attempt_succeeded(
     evidence: Evidence, node: str, from_s: float, until_s: float
 ) -> Chain:
+    """Return why each attempt to fence `node` has failed, or why none was made."""
     refusal = evidence.first(Kind.NOT_FENCED, from_s, until_s, node=node)
     attempts = evidence.all(Kind.DEVICE_FAILED, from_s, until_s, node=node)
-    if attempt := next((each for each in attempts if not _is_kdump(evidence, each)), None):
+    if attempt := next((fact for fact in attempts if not _is_kdump(evidence, fact)), None):
         text = f"the fencing of {node} through {attempt.resource} failed"
         effect = logged(text, attempt.line, check_fence_device(attempt.resource)).of(node)
         return effect.because(_why_device_failed(evidence, attempt))
     if refusal:
-        result = words.safe(evidence, refusal.line, refusal.detail)
+        result = words.safe_text(evidence, refusal.line, refusal.detail)
         result = re.sub(r"(?i)^error(?: occurred)? \((.*)\)$", r"\1", result)
         effect = logged(f"the fencing of {node} failed ({result})", refusal.line).of(node)
         if attempts:
@@ -150,7 +169,7 @@ def _why_no_attempt_succeeded(
 
 
 def _is_kdump(evidence: Evidence, attempt: Fact) -> bool:
-    """Its timeout means only that no crash was seen."""
+    """Return whether `attempt` is of fence_kdump, whose timeout only says that it saw no crash."""
     site = evidence.site_at(attempt.at_s)
     if site and (device := site.cib.resources.get(attempt.resource)):
         return device.type == "fence_kdump"
@@ -159,10 +178,13 @@ def _is_kdump(evidence: Evidence, attempt: Fact) -> bool:
 
 
 def _why_device_failed(evidence: Evidence, attempt: Fact) -> Chain:
+    """Return what the fence agent said about its failed `attempt`."""
     request = evidence.before(Kind.FENCE_ASKED, attempt.at_s - 0.001, RECHECK_S, node=attempt.node)
     from_s = (request.at_s if request else attempt.at_s - LAST_S) - 1
-    if line := words.most_telling(words.about(evidence, attempt, from_s, attempt.at_s + 1)):
-        return words.quoted(evidence, line)
+    if line := words.most_telling(
+        words.complaints_about(evidence, attempt, from_s, attempt.at_s + 1)
+    ):
+        return words.quote_as_cause(evidence, line)
     if re.search(r"(?i)timed out|timer expired", attempt.detail):
         site = evidence.site_at(attempt.at_s)
         slow = mistake(evidence, site, "fence-delay-too-long", attempt.resource)
@@ -171,7 +193,7 @@ def _why_device_failed(evidence: Evidence, attempt: Fact) -> Chain:
 
 
 def _why_refused(evidence: Evidence, refusal: Fact) -> Chain:
-    """No device was tried, or the node that tried one has left no log."""
+    """Return why a fencing failed though no log has an attempt of a device."""
     node = refusal.node
     if not re.search("No (such|fence) device", refusal.detail):
         ran = re.findall(r" by ([\w.-]+) ", refusal.line.text)
@@ -188,7 +210,7 @@ def _why_refused(evidence: Evidence, refusal: Fact) -> Chain:
 
 def fencing_is_off(evidence: Evidence, until_s: float) -> Chain:
     """Return a link if a node was lost without warning, and the cluster went on without fencing."""
-    for loss in losses(evidence, 0, until_s):
+    for loss in node_losses(evidence, 0, until_s):
         kinds = (Kind.UNCLEAN, Kind.FENCE_ASKED, Kind.FENCED)
         if shutdown_of(evidence, loss.node, loss.at_s) or any(map(evidence.all, kinds)):
             continue

@@ -8,7 +8,7 @@ from quorate.incident.corosync.membership import why_lost
 from quorate.incident.corosync.quorum import why_no_quorum
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.node.complaints import complaint
+from quorate.incident.node.complaints import deepest_complaint
 from quorate.incident.spans import LAST_S, SLACK_S
 
 FINAL = {
@@ -55,10 +55,10 @@ def other_reason(evidence: Evidence, decision: Fact) -> Chain:
         return why_lost(evidence, decision)
     if "quorum" in decision.detail and (cause := why_no_quorum(evidence, at_s, node)):
         return cause
-    found = f'the scheduler found "{words.safe(evidence, line, decision.detail)}"'
+    quote = f'the scheduler found "{words.safe_text(evidence, line, decision.detail)}"'
     texts = (text for reason, text in OF_PACEMAKER.items() if reason in decision.detail)
-    effect = logged(next(texts, "").format(node=node) or found, line)
-    if cause := complaint(evidence, node, at_s - LAST_S, at_s + SLACK_S):
+    effect = logged(next(texts, "").format(node=node) or quote, line)
+    if cause := deepest_complaint(evidence, node, at_s - LAST_S, at_s + SLACK_S):
         return effect.because(cause)
     if evidence.lines(node, until_s=at_s):
         return effect.because(not_found(f"the core dumps and Pacemaker's blackbox of {node}"))

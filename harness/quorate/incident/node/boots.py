@@ -23,33 +23,39 @@ def unannounced_boots(evidence: Evidence, from_s: float, until_s: float) -> Iter
         if is_announced(evidence, boot):
             continue
         earlier = evidence.lines(node, until_s=boot.at_s - EARLY_S)
-        last_s = _last_s(evidence, boot)
+        last_s = _last_line_s(evidence, boot)
         logs_shutdowns = "systemd" in evidence.programs(node)
         breaks_off = earlier and (logs_shutdowns or boot.at_s - last_s <= RECHECK_S)
-        if proof := boot if breaks_off else _repair(evidence, boot):
+        if proof := boot if breaks_off else _repair_after(evidence, boot):
             effect = logged(f"{node} booted without a shutdown", proof.line).of(node)
             death = death_of(evidence, node, last_s - LAST_S, boot.at_s)
             end_s = earlier[-1].at_s if earlier else boot.at_s - EARLY_S
-            yield effect.because(
-                why_died(evidence, death) if death else last_words(evidence, node, end_s)
-            )
+            cause = why_died(evidence, death) if death else last_words(evidence, node, end_s)
+            yield effect.because(cause)
 
 
 def is_announced(evidence: Evidence, boot: Fact) -> bool:
     """Return whether a node was shut down, lost or fenced at the end of its life before a boot."""
-    node, last_s = boot.node, _last_s(evidence, boot)
-    facts = evidence.facts_between(from_s := last_s - ENDING_S, last_s)
-    from_s = max((f.at_s for f in facts if f.node == node and is_back(f)), default=from_s)
+    node, last_s = boot.node, _last_line_s(evidence, boot)
+    from_s = last_s - ENDING_S
+    facts = evidence.facts_between(from_s, last_s)
+    from_s = max(
+        (fact.at_s for fact in facts if fact.node == node and is_back(fact)), default=from_s
+    )
     return any(evidence.first(kind, from_s, boot.at_s, node=node) for kind in ENDS)
 
 
-def _last_s(evidence: Evidence, boot: Fact) -> float:
+def _last_line_s(evidence: Evidence, boot: Fact) -> float:
+    """Return the time of the node's last line before `boot`."""
     earlier = evidence.lines(boot.node, until_s=boot.at_s - EARLY_S)
     return next((line.at_s for line in reversed(earlier) if line.text), -inf)
 
 
-def _repair(evidence: Evidence, boot: Fact) -> Fact | None:
-    """What Pacemaker mounts may have been left by another node."""
+def _repair_after(evidence: Evidence, boot: Fact) -> Fact | None:
+    """Return the repair of one of the node's own file systems after `boot`.
+
+    What Pacemaker mounts may have been left by another node.
+    """
     period = boot.at_s, boot.at_s + MOUNTS_S
     begun = evidence.first(Kind.BEGUN, *period, node=boot.node)
     until_s = begun.at_s if begun else period[1]

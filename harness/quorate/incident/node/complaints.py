@@ -32,28 +32,30 @@ NO_SPACE_TIMEOUT_S = 60.0
 """By default a full thin pool holds a write for so long, and then fails it (lvmthin(7))."""
 
 
-def complaint(
+def deepest_complaint(
     evidence: Evidence, node: str, from_s: float, until: float | Line, of: Collection[Trouble] = ANY
 ) -> Chain:
-    """Return the complaint from deepest in the system as a link; of several, the first one."""
+    """Return the complaint of `node` from deepest in the system, among the troubles `of`."""
     until_s = until.at_s if isinstance(until, Line) else until
-    found = [each for each in complaints(evidence, node, from_s, until_s) if each[0] in of]
-    if isinstance(until, Line):
-        found = [each for each in found if not each[1].is_after(until)]
-    if not found:
+    lines_by_trouble: dict[Trouble, list[Line]] = {}
+    for trouble, line in complaints(evidence, node, from_s, until_s):
+        is_too_late = isinstance(until, Line) and line.is_after(until)
+        if trouble in of and not is_too_late:
+            lines_by_trouble.setdefault(trouble, []).append(line)
+    if not lines_by_trouble:
         return Chain()
-    trouble, line = min(found, key=lambda each: ANY.index(each[0]))
-    if trouble is Trouble.LOAD:  # the last report has the load that it had come to
-        line = [line for each, line in found if each is trouble][-1]
-    return words.quoted(evidence, line, advice_for_complaint(trouble, line))
+    trouble = min(lines_by_trouble, key=ANY.index)
+    lines = lines_by_trouble[trouble]
+    line = lines[-1] if trouble is Trouble.LOAD else lines[0]  # the last load is the one it came to
+    return words.quote_as_cause(evidence, line, advice_for_complaint(trouble, line))
 
 
-def of_network(evidence: Evidence, at_s: float, *nodes: str) -> Chain:
+def network_complaint(evidence: Evidence, at_s: float, *nodes: str) -> Chain:
     """Return what one of some nodes has noticed of its network, before a connection broke."""
     for trouble, within_s in OF_NETWORK.items():
         for node in nodes:
-            if found := complaint(evidence, node, at_s - within_s, at_s + 1, [trouble]):
-                return found
+            if chain := deepest_complaint(evidence, node, at_s - within_s, at_s + 1, [trouble]):
+                return chain
     return Chain()
 
 
@@ -77,7 +79,7 @@ def why_denied(evidence: Evidence, error: Line) -> Chain:
         if is_named or line.place == error.place:
             who = "AppArmor" if "apparmor=" in line.text else "SELinux"
             program = line.text.partition(' comm="')[2].partition('"')[0]
-            what = words.safe(evidence, line, f"{program} {name[1] if name else 'an access'}")
+            what = words.safe_text(evidence, line, f"{program} {name[1] if name else 'an access'}")
             fix = f"Allow that access in the policy of {who} on {line.node}."
             return logged(f"{who} on {line.node} denied {what}", line, fix)
     return Chain()
@@ -88,20 +90,22 @@ def why_killed(evidence: Evidence, line: Line) -> Chain:
     near = evidence.all(Kind.KILLED, line.at_s - LAST_S, line.at_s + LAST_S, node=line.node)
     crashes = {kill.resource: kill.line for kill in near if kill.detail}
     if not (is_kill := "Kill" in line.text) and len(crashes) > 2:
-        files = {"".join(re.findall(r" in ([^\s\[]+)\[", e.text)) for e in crashes.values()}
-        file = words.safe(evidence, line, min(files)) if len(files) == 1 else ""
+        files = {"".join(re.findall(r" in ([^\s\[]+)\[", crash.text)) for crash in crashes.values()}
+        file = words.safe_text(evidence, line, min(files)) if len(files) == 1 else ""
         text = f"{len(crashes)} programs on {line.node} crashed together"
         fix = f"Check {file or 'the libraries'}, the memory and the kernel of {line.node}."
         return logged(f"{text}, all in {file}" if file else text, line, fix)
     if is_kill:
-        return words.quoted(evidence, line, advice_for_complaint(Trouble.MEMORY, line))
-    return words.quoted(evidence, line, f"Look for the core dump of that program on {line.node}.")
+        return words.quote_as_cause(evidence, line, advice_for_complaint(Trouble.MEMORY, line))
+    return words.quote_as_cause(
+        evidence, line, f"Look for the core dump of that program on {line.node}."
+    )
 
 
 def complaints(
     evidence: Evidence, node: str, from_s: float, until_s: float
 ) -> Iterator[tuple[Trouble, Line]]:
-    """Yield them in the order of time."""
+    """Yield each complaint of `node` in a period with its trouble, in the order of time."""
     for line in evidence.lines(node, from_s, until_s):
         trouble, load = trouble_of(line), re.search(r"load detected: (\d{1,9})", line.text)
         is_mild = load and int(load[1]) < HIGH_LOAD
@@ -111,6 +115,7 @@ def complaints(
 
 
 def _has_worked_on(evidence: Evidence, line: Line, until_s: float) -> bool:
+    """Return whether the node of `line` has finished an operation since then."""
     kinds = (Kind.SUCCEEDED, Kind.ACCEPTED)
     return any(evidence.first(kind, line.at_s + SLACK_S, until_s, node=line.node) for kind in kinds)
 

@@ -7,7 +7,13 @@ from quorate.incident.advice import Advice, Topic
 from quorate.incident.chain import Chain, logged, not_found
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.node.complaints import OF_MACHINE, SLOWING, complaint, complaints, why_killed
+from quorate.incident.node.complaints import (
+    OF_MACHINE,
+    SLOWING,
+    complaints,
+    deepest_complaint,
+    why_killed,
+)
 from quorate.incident.spans import LAST_S, NOTICE_S, REPLY_S, SLACK_S, TOKEN_S
 from quorate.incident.troubles import Trouble
 
@@ -21,7 +27,9 @@ def death_of(evidence: Evidence, node: str, from_s: float, until_s: float) -> Fa
         if fact := evidence.first(kind, from_s, until_s, node=node):
             return fact
     killed = evidence.all(Kind.KILLED, from_s, until_s, node=node)
-    return next((f for f in killed if f.resource.startswith(("corosync", "pacemaker"))), None)
+    return next(
+        (kill for kill in killed if kill.resource.startswith(("corosync", "pacemaker"))), None
+    )
 
 
 def why_died(evidence: Evidence, death: Fact) -> Chain:
@@ -40,17 +48,19 @@ def why_died(evidence: Evidence, death: Fact) -> Chain:
         memory = f"Give {node} more memory, and protect {name} with OOMScoreAdjust=-1000."
         cause = why_killed(evidence, killed.line)
         return effect.because(cause if killed.detail else cause.with_fix(memory))
-    own = [
+    complaints_of_daemon = [
         line
         for line in evidence.lines(node, death.at_s - REPLY_S, death.at_s)
         if line.program == name and line.is_complaint and line != death.line
     ]
     stated = logged(
-        f'{name} on {node} died ("{words.safe(evidence, death.line)}")', death.line, fix
+        f'{name} on {node} died ("{words.safe_text(evidence, death.line)}")', death.line, fix
     )
-    if "KILL" not in death.line.text and (last := words.most_telling(own)):
-        return stated.because(words.quoted(evidence, last, f"Correct that error on {node}."))
-    return stated.because(complaint(evidence, node, at_s - LAST_S, death.line, OF_MACHINE))
+    if "KILL" not in death.line.text and (last := words.most_telling(complaints_of_daemon)):
+        return stated.because(
+            words.quote_as_cause(evidence, last, f"Correct that error on {node}.")
+        )
+    return stated.because(deepest_complaint(evidence, node, at_s - LAST_S, death.line, OF_MACHINE))
 
 
 def stop_timed_out(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
@@ -64,19 +74,22 @@ def stop_timed_out(evidence: Evidence, node: str, from_s: float, until_s: float)
 
 
 def _why_reset(evidence: Evidence, reset: Fact) -> Chain:
+    """Return the chain of a node whose kernel has crashed, or that SBD has reset."""
     node, at_s, line = reset.node, reset.at_s, reset.line
     if line.program == "sbd" and (cause := self_fencing(evidence, node, at_s)):
         return logged(f"{node} was reset", line).because(cause)
     effect = logged(f"{node} {'crashed' if 'panic' in line.text else 'was reset'}", line)
-    deeper = complaint(evidence, node, at_s - LAST_S, line, OF_MACHINE)
-    cause = words.quoted(evidence, line, DUMP.format(node))
+    deeper = deepest_complaint(evidence, node, at_s - LAST_S, line, OF_MACHINE)
+    cause = words.quote_as_cause(evidence, line, DUMP.format(node))
     return effect.because(cause.because(deeper) if deeper and deeper.place != line.place else cause)
 
 
 def self_fencing(evidence: Evidence, node: str, at_s: float) -> Chain:
     """Return what SBD has warned of, and what is below that."""
-    warning = complaint(evidence, node, at_s - NOTICE_S, at_s, [Trouble.WATCHDOG])
-    return warning and warning.because(complaint(evidence, node, at_s - LAST_S, at_s, SLOWING))
+    warning = deepest_complaint(evidence, node, at_s - NOTICE_S, at_s, [Trouble.WATCHDOG])
+    return warning and warning.because(
+        deepest_complaint(evidence, node, at_s - LAST_S, at_s, SLOWING)
+    )
 
 
 def why_paused(evidence: Evidence, pause: Fact) -> Chain:
@@ -85,7 +98,7 @@ def why_paused(evidence: Evidence, pause: Fact) -> Chain:
     fix = f"Find out what froze {node} (snapshot, swap, load), or raise the `token`."
     effect = logged(f"Corosync on {node} got no CPU for {length_s:.1f} s", pause.line, fix)
     period = pause.at_s - length_s - NOTICE_S, pause.at_s + SLACK_S
-    return effect.because(complaint(evidence, node, *period, OF_MACHINE))
+    return effect.because(deepest_complaint(evidence, node, *period, OF_MACHINE))
 
 
 def pause_s(pause: Fact) -> float:
@@ -102,7 +115,9 @@ def last_words(evidence: Evidence, node: str, at_s: float) -> Chain:
     from_s = at_s - LAST_S - TOKEN_S
     troubles = {trouble for trouble, _ in complaints(evidence, node, from_s, until_s)}
     kills = evidence.all(Kind.KILLED, from_s, until_s, node=node)
-    cause = self_fencing(evidence, node, until_s) or complaint(evidence, node, from_s, until_s)
+    cause = self_fencing(evidence, node, until_s) or deepest_complaint(
+        evidence, node, from_s, until_s
+    )
     is_one_kill = len({kill.resource for kill in kills}) == 1 and troubles <= {Trouble.MEMORY}
     if cause and not is_one_kill:
         return cause

@@ -12,7 +12,7 @@ from quorate.incident.spans import LAST_S, SLACK_S
 
 
 def two_copies(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:
-    """Yield the chains of a period."""
+    """Yield the chains of a split brain, and of each resource that was active twice."""
     for fact in evidence.all(Kind.SPLIT_BRAIN, from_s, until_s)[:1]:
         fix = "Decide which replica to discard, and connect it with --discard-my-data."
         cause = fencing_is_off(evidence, fact.at_s) or why_diverged(evidence, fact)

@@ -14,7 +14,7 @@ from quorate.incident.fencing.causes import why_not_fenced
 from quorate.incident.line import WARNING
 from quorate.incident.messages import Fact, Kind
 from quorate.incident.mistakes import mistake
-from quorate.incident.pacemaker.settings import described
+from quorate.incident.pacemaker.settings import settings_as_cause
 from quorate.incident.resources.operations import CLEAN_UP, failures, why_barred, why_failed
 from quorate.incident.spans import SLACK_S
 from quorate.site import tools
@@ -40,18 +40,20 @@ def why_down(
     for plan in evidence.all(Kind.PLANNED, from_s, until_s)[::-1]:
         if plan.resource in names:
             names.update(re.findall(r"(?:required|unrunnable|with) ([^\s:]+)", plan.detail))
-    if cause := _blocked(evidence, from_s, until_s) or _failed(evidence, names, from_s, until_s):
+    if cause := _obstacle_for_all(evidence, from_s, until_s) or _lasting_failure(
+        evidence, names, from_s, until_s
+    ):
         return cause
-    if cause := _unprobed(evidence, name, from_s, until_s):
+    if cause := _waiting_probe(evidence, name, from_s, until_s):
         return cause
-    found = _asked(evidence, site, name, injected, Question.obstacles)
-    setting = described(site, found, "forbids it") if site and found else Chain()
-    if not all(element.get("name") == "standby" for element in found):
+    obstacles = _ask_scheduler(evidence, site, name, injected, Question.obstacles)
+    setting = settings_as_cause(site, obstacles, "forbids it") if site and obstacles else Chain()
+    if not all(element.get("name") == "standby" for element in obstacles):
         return setting
     return (  # a standby says why it left its node, but not why no other one took it
-        _not_installed(site, names)
-        or _barred(evidence, site, names, from_s, until_s)
-        or _unpromoted(evidence, site, names, until_s)
+        _missing_agent(site, names)
+        or _barring_failure(evidence, site, names, from_s, until_s)
+        or _missing_promotion_score(evidence, site, names, until_s)
         or setting
         or not_found(SCORES.format(name) if site else INPUTS)
     )
@@ -64,19 +66,25 @@ def why_kept(
     site = evidence.site_at(period[1])
     companions = site.constraints.companions.leaders(name) if site else {}
     names = needed_by(site, name) | {end.id for end in companions}
-    found = _asked(evidence, site, name, injected, lambda one: one.hindrances(nodes[0]))
+    hindrances = _ask_scheduler(
+        evidence, site, name, injected, lambda question: question.hindrances(nodes[0])
+    )
     return (
-        _blocked(evidence, *period)
-        or _failed(evidence, names, *period)
-        or (described(site, found, f"keeps {name} from {nodes[0]}") if site and found else Chain())
-        or _not_installed(site, names)
-        or _barred(evidence, site, names, *period)
-        or _unpromoted(evidence, site, names, period[1], nodes)
+        _obstacle_for_all(evidence, *period)
+        or _lasting_failure(evidence, names, *period)
+        or (
+            settings_as_cause(site, hindrances, f"keeps {name} from {nodes[0]}")
+            if site and hindrances
+            else Chain()
+        )
+        or _missing_agent(site, names)
+        or _barring_failure(evidence, site, names, *period)
+        or _missing_promotion_score(evidence, site, names, period[1], nodes)
         or not_found(SCORES.format(name) if site else INPUTS)
     )
 
 
-def _blocked(evidence: Evidence, from_s: float, until_s: float) -> Chain:
+def _obstacle_for_all(evidence: Evidence, from_s: float, until_s: float) -> Chain:
     """Return what holds all resources: no quorum, or a node that is not fenced."""
     last = evidence.before(Kind.TRANSITION, until_s) or evidence.before(Kind.NO_QUORUM, until_s)
     is_gone = last and evidence.first(Kind.FENCED, last.at_s, until_s, node=last.node)
@@ -85,8 +93,10 @@ def _blocked(evidence: Evidence, from_s: float, until_s: float) -> Chain:
     if last and matters and (cause := why_no_quorum(evidence, until_s, last.node)):
         return cause
     for kind in (Kind.NOT_FENCED, Kind.UNCLEAN):
-        for fact in {each.node: each for each in evidence.all(kind, from_s, until_s)}.values():
-            fenced = {each.node for each in evidence.all(Kind.FENCED, fact.at_s - 1, until_s)}
+        for fact in {
+            report.node: report for report in evidence.all(kind, from_s, until_s)
+        }.values():
+            fenced = {fencing.node for fencing in evidence.all(Kind.FENCED, fact.at_s - 1, until_s)}
             if fenced.isdisjoint((fact.node, fact.line.node)) and (
                 cause := why_not_fenced(evidence, fact.node, from_s, until_s)
             ):
@@ -97,20 +107,20 @@ def _blocked(evidence: Evidence, from_s: float, until_s: float) -> Chain:
     return Chain()
 
 
-def _unprobed(evidence: Evidence, name: str, from_s: float, until_s: float) -> Chain:
+def _waiting_probe(evidence: Evidence, name: str, from_s: float, until_s: float) -> Chain:
     """Return that the last transition could not probe resource `name` on a node that is pending."""
     probe = rf"Action {re.escape(name)}(?::\d+)?_monitor_0 on (\S+) is unrunnable \(.*pending\)"
     for last in evidence.all(Kind.TRANSITION, from_s, until_s)[-1:]:
         for line in evidence.lines(last.line.node, last.at_s - SLACK_S, last.at_s):
-            if found := re.search(probe, line.text):
-                text = f"the start of {name} waits for its probe on {found[1]}"
-                why = f"Corosync runs on {found[1]}, but Pacemaker does not"
-                fix = start_pacemaker(found[1])
+            if match := re.search(probe, line.text):
+                text = f"the start of {name} waits for its probe on {match[1]}"
+                why = f"Corosync runs on {match[1]}, but Pacemaker does not"
+                fix = start_pacemaker(match[1])
                 return logged(text, line).because(configured(why, line.place, fix))
     return Chain()
 
 
-def _failed(evidence: Evidence, names: set[str], from_s: float, until_s: float) -> Chain:
+def _lasting_failure(evidence: Evidence, names: set[str], from_s: float, until_s: float) -> Chain:
     """Return the first failure that no success and no fencing has made good."""
     for failure in failures(evidence, from_s, until_s):
         name, at_s = failure.resource, failure.at_s
@@ -126,6 +136,7 @@ def _failed(evidence: Evidence, names: set[str], from_s: float, until_s: float) 
 
 
 def _with_blockade(evidence: Evidence, failure: Fact) -> Chain:
+    """Return the chain of `failure`. For a stop, add the fix of what keeps it from a fencing."""
     cause, site = why_failed(evidence, failure), evidence.site_at(failure.at_s)
     if failure.action != "stop":
         return cause
@@ -133,31 +144,32 @@ def _with_blockade(evidence: Evidence, failure: Fact) -> Chain:
     return cause.then((blockade or mistake(evidence, site, "fencing-off")).advice)
 
 
-def _asked(
+def _ask_scheduler(
     evidence: Evidence,
     site: Site | None,
     name: str,
     injected: Injected,
     ask: Callable[[Question], list[Element]],
 ) -> list[Element]:
+    """Return the settings that the scheduler names when it is asked about resource `name`."""
     if site and name in site.cib.resources and has_state(site):
         with suppress(NoAnswer):
             return ask(Question(site, name, evidence.inputs.schedule, injected(site)))
     return []
 
 
-def _barred(
+def _barring_failure(
     evidence: Evidence, site: Site | None, names: set[str], from_s: float, until_s: float
 ) -> Chain:
     """Return a failure that still counts. It may be far older than the logs."""
     for bar in evidence.all(Kind.BARRED, from_s, until_s)[::-1]:
-        members = {each.id for each in site.cib.members(bar.resource)} if site else set()
+        members = {member.id for member in site.cib.members(bar.resource)} if site else set()
         for name in names & {bar.resource, *members}:
             return why_barred(evidence, bar, name, until_s)
     return Chain()
 
 
-def _not_installed(site: Site | None, names: set[str]) -> Chain:
+def _missing_agent(site: Site | None, names: set[str]) -> Chain:
     """Return a probe that keeps a resource from a node. Pacemaker counts it as no failure."""
     for result in site.cib.root.iterfind("status//lrm_rsc_op[@rc-code='5']") if site else ():
         name, node = next(result.iterancestors()).get("id", ""), result.get("on_node", "")
@@ -169,7 +181,7 @@ def _not_installed(site: Site | None, names: set[str]) -> Chain:
 
 
 def _is_usable(site: Site, name: str, node: str) -> bool:
-    """An arbitrator has no agents, and is not meant to run anything."""
+    """Return whether resource `name` may run on `node`. An arbitrator may run none."""
     try:
         resource = site.cib.resources.get(name)
         return bool(resource and locations.may_be_chosen(site, resource, node))
@@ -177,7 +189,7 @@ def _is_usable(site: Site, name: str, node: str) -> bool:
         return False
 
 
-def _unpromoted(
+def _missing_promotion_score(
     evidence: Evidence,
     site: Site | None,
     names: set[str],
@@ -188,9 +200,15 @@ def _unpromoted(
     if not site:
         return Chain()
     copies = sorted(copy for copy in cib_status.running(site.cib.root) if copy[1] in site.cib.nodes)
-    for resource in (each for each in site.resources if each.id in names and each.is_promotable):
+    for resource in (
+        candidate
+        for candidate in site.resources
+        if candidate.id in names and candidate.is_promotable
+    ):
         name = resource.id
-        nodes = (node for each, node in copies if each == name and node in (among or [node]))
+        nodes = (
+            node for copy_name, node in copies if copy_name == name and node in (among or [node])
+        )
         scores = {
             node: site.cib.nodes[node].attributes[f"master-{name}"]
             for node in nodes
@@ -202,13 +220,13 @@ def _unpromoted(
             fix = f"Check whether the data of {name} on {node} is up to date."
             link = configured(f"the agent of {name} gives {node} {has}", resource.place, fix)
             cause = why_outvoted(evidence, node, until_s, [name])
-            return link.because(cause or _complaint(evidence, site, name, node, until_s))
+            return link.because(cause or _agent_warning(evidence, site, name, node, until_s))
     return Chain()
 
 
-def _complaint(evidence: Evidence, site: Site, name: str, node: str, until_s: float) -> Chain:
+def _agent_warning(evidence: Evidence, site: Site, name: str, node: str, until_s: float) -> Chain:
     """Return the last warning of a resource's agent about a node. Its peer may set the score."""
-    lines = (line for each in site.nodes for line in evidence.lines(each, until_s=until_s))
-    own = (line for line in lines if line.agent_of == name and line.level <= WARNING)
-    about = [line for line in own if line.node == node or node in line.text]
-    return words.quoted(evidence, max(about)) if about else Chain()
+    lines = (line for member in site.nodes for line in evidence.lines(member, until_s=until_s))
+    warnings = (line for line in lines if line.agent_of == name and line.level <= WARNING)
+    about = [line for line in warnings if line.node == node or node in line.text]
+    return words.quote_as_cause(evidence, max(about)) if about else Chain()

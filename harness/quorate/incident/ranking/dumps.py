@@ -17,26 +17,28 @@ REPORTED = (Trouble.KERNEL, Trouble.MEMORY, Trouble.BLOCKED)
 LONGEST_HEAD, PRINT_S = 8, 1.0
 
 
-def folded(lines: Iterable[Line]) -> list[Line]:
+def fold_kernel_reports(lines: Iterable[Line]) -> list[Line]:
     """Return lines with only the first one of each report, which becomes an error."""
     kept: dict[tuple[str, str, bool], list[Line]] = defaultdict(list)
     last: dict[tuple[str, str, bool], Line] = {}
     for line in lines:
-        own = kept[key := (line.place.file, line.node, line.program == "kernel")]
+        key = line.place.file, line.node, line.program == "kernel"
+        kept_lines = kept[key]
         is_within = key in last and abs(line.at_s - last[key].at_s) <= PRINT_S
         if is_within and "cut here" in last[key].text:
-            own.append(line._replace(level=ERROR))
+            kept_lines.append(line._replace(level=ERROR))
             last[key] = line
         elif line.program == "kernel" and BODY.match(line.text):
             if not (is_within or "cut here" in line.text):
-                _keep_head(own, line)
+                _keep_head(kept_lines, line)
             last[key] = line
         elif not is_within or line.is_complaint or trouble_of(line) or OF_DATA.match(line.text):
-            own.append(line)
-    return [line for own in kept.values() for line in own]
+            kept_lines.append(line)
+    return [line for kept_lines in kept.values() for line in kept_lines]
 
 
 def _keep_head(lines: list[Line], body: Line) -> None:
+    """Of the last `lines` before the `body` of a report, keep only its first one, as an error."""
     head = [line for line in lines[-LONGEST_HEAD:] if body.at_s - line.at_s <= PRINT_S]
     if head:
         first = next((line for line in head if trouble_of(line) in REPORTED), head[-1])

@@ -4,11 +4,11 @@ import re
 from collections.abc import Callable, Iterable
 
 from quorate.incident.line import ERROR, INFO, STACK, WARNING, Line
-from quorate.incident.messages import Kind, facts_of
+from quorate.incident.messages import Fact, Kind, facts_of
 from quorate.incident.node.complaints import BOOT_S
 from quorate.incident.replicas import is_bad
 from quorate.incident.troubles import BELOW, DISK, OF_DATA, is_error, is_noise, trouble_of
-from quorate.incident.words import REASON, printed
+from quorate.incident.words import REASON, as_agent_output
 
 PASSING = (Kind.PAUSED, Kind.LINK_DOWN, Kind.KILLED, Kind.VM_DIED, Kind.VM_PAUSED)
 TELLING = (
@@ -36,28 +36,37 @@ def is_weighty(line: Line) -> bool:
 def weight(line: Line) -> float:
     """Return what a line counts, by who speaks and how. The stack replies much to any trouble."""
     if facts := [*facts_of(line)]:
-        return any(f.kind in TELLING or (f.kind is Kind.REPLICA and is_bad(f)) for f in facts) / 4
+        return 0.25 if any(map(_may_be_cause, facts)) else 0
     if REACTION.search(line.text):
         return 0
     is_of_stack = line.program.startswith(STACK) and not line.text.endswith("]")
     is_report = line.program == "kernel" and line.level <= ERROR and "+0x" in line.text
     is_usual = is_noise(line) and not (is_error(line) or is_report)
     if is_usual or (is_of_stack and line.level >= INFO) or line.program.startswith(VISITS):
-        return 0.02 if complains(line) else 0.005 * (not is_usual)
+        if complains(line):
+            return 0.02
+        return 0 if is_usual else 0.005
     is_below = line.program.startswith((*BELOW, *OF_STORAGE))
     depth = 2 if is_below and OF_DEVICE.match(line.text) and not OF_DATA.match(line.text) else 1
     if is_notable(line):
         return 1 if is_of_stack else 2
     if complains(line):
-        signs = bool(REASON.search(line.text)) + bool(
-            line.level <= ERROR or GRAVE.search(line.text)
-        )
-        return depth if is_below or _is_ours(line) else 0.3 * 1.5**signs
+        return depth if is_below or _is_of_cluster(line) else _weight_of_strangers_complaint(line)
     if is_of_stack or (line.level >= INFO and line.agent_of) or OF_DATA.match(line.text):
         return 0.03
     if line.program == "kernel":
         return 0.15 * depth**2
-    return 0.07 * depth**2 if is_below or _is_ours(line) else 0.02
+    return 0.07 * depth**2 if is_below or _is_of_cluster(line) else 0.02
+
+
+def _may_be_cause(fact: Fact) -> bool:
+    return fact.kind in TELLING or (fact.kind is Kind.REPLICA and is_bad(fact))
+
+
+def _weight_of_strangers_complaint(line: Line) -> float:
+    """Return what the complaint of another program counts: more with a reason, or as an error."""
+    signs = [REASON.search(line.text), line.level <= ERROR or GRAVE.search(line.text)]
+    return 0.3 * 1.5 ** len([sign for sign in signs if sign])
 
 
 def complains(line: Line) -> bool:
@@ -66,27 +75,32 @@ def complains(line: Line) -> bool:
     return bool(is_loud or line.is_complaint or is_notable(line))
 
 
-def _is_ours(line: Line) -> bool:
+def _is_of_cluster(line: Line) -> bool:
+    """Return whether `line` is of the stack, of an agent, or of libvirt or QEMU."""
     return bool(line.program.startswith(STACK) or line.agent_of or line.is_of_vm)
 
 
 def is_notable(line: Line) -> bool:
     """Return whether a line is an error or a warning of the stack, or of what is below it."""
-    is_warning = _is_ours(line) and (line.level <= WARNING or printed(line) is not line)
+    is_warning = _is_of_cluster(line) and (
+        line.level <= WARNING or as_agent_output(line) is not line
+    )
     is_alarm = line.text.endswith("!") and OF_DATA.match(line.text)
     is_passing = any(fact.kind in PASSING for fact in facts_of(line))
     return bool(is_warning or is_alarm or is_passing or is_error(line) or trouble_of(line))
 
 
-def of_boot(lines: Iterable[Line]) -> Callable[[Line], bool]:
+def boot_chatter_test(lines: Iterable[Line]) -> Callable[[Line], bool]:
     """Return a test for what a starting system says of itself, in words that only sound bad."""
-    boots = (e for e in lines if any(fact.kind is Kind.BOOTED for fact in facts_of(e)))
-    seconds = {(e.node, int(e.at_s) + after) for e in boots for after in range(int(BOOT_S))}
-    return lambda line: (
-        (line.node, int(line.at_s)) in seconds
-        and not (
-            _is_ours(line)
-            or line.level <= ERROR
-            or (line.program.startswith(BELOW) and LOUD.search(line.text))
-        )
-    )
+    boots = (line for line in lines if any(fact.kind is Kind.BOOTED for fact in facts_of(line)))
+    seconds = {
+        (boot.node, int(boot.at_s) + after) for boot in boots for after in range(int(BOOT_S))
+    }
+
+    def is_boot_chatter(line: Line) -> bool:
+        if (line.node, int(line.at_s)) not in seconds:
+            return False
+        is_loud_below = line.program.startswith(BELOW) and LOUD.search(line.text)
+        return not (_is_of_cluster(line) or line.level <= ERROR or is_loud_below)
+
+    return is_boot_chatter

@@ -28,7 +28,10 @@ class Clock(NamedTuple):
 
 
 class Clocks:
-    """A difference is calculated for a moment: clocks drift, and summer time ends."""
+    """The differences between the clocks of all logs.
+
+    A difference is calculated for a moment: clocks drift, and summer time ends.
+    """
 
     def __init__(self) -> None:
         self._times: dict[Clock, dict[str, float | None]] = defaultdict(dict)
@@ -37,14 +40,14 @@ class Clocks:
 
     def note(self, clock: Clock, line: Line) -> bool:
         """Return whether a message is shared, and note its time. A repeated one is of no use."""
-        if found := SHARED.search(line.text):
+        if shared := SHARED.search(line.text):
             times = self._times[clock]
-            earlier_s = times.setdefault(found[0], line.at_s)
+            earlier_s = times.setdefault(shared[0], line.at_s)
             if earlier_s and abs(earlier_s - line.at_s) > LEAST_S:
-                times[found[0]] = None
+                times[shared[0]] = None
             if len(times) > MOST_SHARED:
                 self._times[clock] = dict([*times.items()][::2])
-        return bool(found)
+        return bool(shared)
 
     def compare(self) -> None:
         """Compare each clock with the reference, or with one that has been compared."""
@@ -52,13 +55,18 @@ class Clocks:
         self.reference = waiting[0] if waiting else None
         common: dict[str, float | None] = {}
         while waiting:
-            clock = next((each for each in waiting if self._pairs(each, common)), waiting[0])
+            clock = next(
+                (candidate for candidate in waiting if self._pairs(candidate, common)), waiting[0]
+            )
             waiting.remove(clock)
             self._leads[clock] = self._pairs(clock, common)
             times = self._times[clock].items()
-            common = {text: s and s - self.lead_s(clock, s) for text, s in times} | common
+            common = {
+                text: at_s and at_s - self.lead_s(clock, at_s) for text, at_s in times
+            } | common
 
     def _pairs(self, clock: Clock, common: dict[str, float | None]) -> list[tuple[float, float]]:
+        """Return the time and the lead of `clock` at each message that it has in `common`."""
         pairs = {
             text: (at_s, at_s - common_s)
             for text, at_s in self._times[clock].items()
@@ -71,7 +79,7 @@ class Clocks:
         """Return how far a clock is ahead of the reference."""
         pairs = self._leads.get(clock, [])
         first = max(0, bisect(pairs, (near_s, 0.0)) - NEAREST)
-        nearest = sorted(pairs[first : first + 2 * NEAREST], key=lambda p: abs(p[0] - near_s))
+        nearest = sorted(pairs[first : first + 2 * NEAREST], key=lambda pair: abs(pair[0] - near_s))
         leads_s = sorted((lead_s for _, lead_s in nearest[:NEAREST]), key=abs) or [0.0]
         lead_s = leads_s[(len(leads_s) - 1) // 2]
         zone_s = round(lead_s / 900) * 900

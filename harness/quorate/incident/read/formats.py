@@ -85,7 +85,7 @@ class Reader:
     def __init__(self, name: str, head: str, calendar: Calendar) -> None:
         self._name, self._calendar = name, calendar
         self._is_untimed, self._width = False, 0
-        self._vm = _vm(name, head)
+        self._vm_of_log = _vm_of_log(name, head)
         if not any(self.lines(head)):
             self._is_untimed = True
         self._width = self._terminal_width(head[: 2**14].split("\n"))
@@ -139,15 +139,19 @@ class Reader:
         """Return how the log writes its times. Logs of one node and one style have one clock."""
         for _, row, stamp in self.entries(text):
             if stamp and self._fields(row, stamp):
-                found = OF_SYSLOG.match(row, stamp.end())
-                is_own = found and (found["function"] or found["daemon"])
+                syslog = OF_SYSLOG.match(row, stamp.end())
+                is_own = syslog and (syslog["function"] or syslog["daemon"])
                 return "daemon" if is_own and style_of(stamp) == "day" else style_of(stamp)
         return "untimed" if self._is_untimed else "zone"
 
     def dated_s(self, text: str) -> list[float]:
         """Return the times that have a year."""
         entries = self.entries(text)
-        dated = (e.text for e in entries if not e.stamp or style_of(e.stamp) in ("zone", "year"))
+        dated = (
+            entry.text
+            for entry in entries
+            if not entry.stamp or style_of(entry.stamp) in ("zone", "year")
+        )
         return [line.at_s for line in self.lines("\n".join(dated)) if line.at_s > DATED_S]
 
     def shown(self, text: str) -> str:
@@ -163,57 +167,62 @@ class Reader:
         if stamp:
             if stamp["year"] and not self._fields(row, stamp):  # a date within a wrapped message
                 return ""
-            return "ends" if self._vm and row.startswith(":", stamp.end()) else "wraps"
-        if row.startswith('{"') or (self._vm and OF_QEMU.match(row, 0, LONGEST)):
+            return "ends" if self._vm_of_log and row.startswith(":", stamp.end()) else "wraps"
+        if row.startswith('{"') or (self._vm_of_log and OF_QEMU.match(row, 0, LONGEST)):
             return "ends"
         return "wraps" if self._is_untimed and UNTIMED.match(row, 0, LONGEST) else ""
 
     def _line(self, entry: Entry, previous_s: float) -> Line | None:
+        """Return `entry` as a line, or None. `previous_s` is the time of the line before it."""
         number, row, stamp = entry
         place = Place(self._name, number)
         if row.startswith('{"'):
-            return self._of_journal(json.loads(row), place)
+            return self._line_of_json(json.loads(row), place)
         if not (fields := self._fields(row, stamp)):
             return None
         node, program, text = fields
         if program == "kernel" and (uptime := UPTIME.match(text)):
             text = text[uptime.end() :]
-        elif self._vm and program.startswith(("qemu", "kvm")):
-            program = f"qemu({self._vm})"
+        elif self._vm_of_log and program.startswith(("qemu", "kvm")):
+            program = f"qemu({self._vm_of_log})"
         level = int(stamp["priority"]) % 8 if stamp and stamp["priority"] else NOTICE
         at_s = self._calendar.seconds(stamp, previous_s) if stamp else UNTIMED_S + number / 10
-        if not stamp and (found := UNTIMED.match(row, 0, LONGEST)) and found["clock"]:
-            at_s = time_of_day_s(found["clock"], previous_s)
+        if not stamp and (untimed := UNTIMED.match(row, 0, LONGEST)) and untimed["clock"]:
+            at_s = time_of_day_s(untimed["clock"], previous_s)
         return Line(at_s, node, program, *message(program, text, level), place)
 
     def _fields(self, row: str, stamp: re.Match[str] | None) -> tuple[str, str, str] | None:
         """Return the node, the program and the text."""
         if not stamp:
-            if self._vm and (found := OF_QEMU.match(row, 0, LONGEST)):
-                return "", "qemu", found["text"]
-            found = UNTIMED.match(row, 0, LONGEST)
-            return found and (found["node"] or "", found["program"] or "kernel", found["text"])
+            if self._vm_of_log and (match := OF_QEMU.match(row, 0, LONGEST)):
+                return "", "qemu", match["text"]
+            match = UNTIMED.match(row, 0, LONGEST)
+            return match and (match["node"] or "", match["program"] or "kernel", match["text"])
         at = stamp.end()
-        if stamp["rfc5424"] and (found := OF_RFC5424.match(row, at)):
-            return found["node"].strip("-"), found["program"], found["text"]
-        found = OF_SYSLOG.match(row, at)
-        if _is_dmesg(stamp, found):
+        if stamp["rfc5424"] and (match := OF_RFC5424.match(row, at)):
+            return match["node"].strip("-"), match["program"], match["text"]
+        match = OF_SYSLOG.match(row, at)
+        if _is_dmesg(stamp, match):
             return "", "kernel", row[at:]
         if stamp["agent"]:
             return "", stamp["agent"], row[at:]
-        if found:
-            return found["node"] or "", found["program"], found["text"]
-        if found := OF_HIDDEN_HOST.match(row, at):
-            return re.sub(r"[^\w.-]", "", found["node"]), found["program"], found["text"]
-        if found := OF_COLUMNS.match(row, at):
-            hosts = [e for e in re.findall(r"[\w.-]+", found["before"]) if not NO_HOST.fullmatch(e)]
-            return "".join(hosts[-1:]), found["program"], found["text"]
+        if match:
+            return match["node"] or "", match["program"], match["text"]
+        if match := OF_HIDDEN_HOST.match(row, at):
+            return re.sub(r"[^\w.-]", "", match["node"]), match["program"], match["text"]
+        if match := OF_COLUMNS.match(row, at):
+            hosts = [
+                word
+                for word in re.findall(r"[\w.-]+", match["before"])
+                if not NO_HOST.fullmatch(word)
+            ]
+            return hosts[-1] if hosts else "", match["program"], match["text"]
         for program, pattern in UNNAMED.items():
-            if (found := pattern.match(row, at)) and (self._vm or program != "qemu"):
-                return "", program, found["text"]
+            if (match := pattern.match(row, at)) and (self._vm_of_log or program != "qemu"):
+                return "", program, match["text"]
         return None
 
-    def _of_journal(self, fields: dict[str, str], place: Place) -> Line:
+    def _line_of_json(self, fields: dict[str, str], place: Place) -> Line:
         """Return a line of `journalctl -o json`."""
         at_s = self._calendar.converted(int(fields["__REALTIME_TIMESTAMP"][:16]) / 1e6, 0)
         program, level = str(fields.get("SYSLOG_IDENTIFIER")), int(fields.get("PRIORITY", NOTICE))
@@ -221,14 +230,17 @@ class Reader:
         return Line(at_s, str(fields["_HOSTNAME"]), program, *words, place)
 
     def _terminal_width(self, rows: list[str]) -> int:
-        """A terminal wraps within words, so that all wrapped rows have one length."""
+        """Return the width at which a terminal has wrapped `rows`, or 0. It wraps within words."""
         pairs = zip(rows, map(self.mark, rows), map(self.mark, rows[1:]), strict=False)
-        widths = [len(row) for row, own, following in pairs if own in "mx" and following == "c"]
-        return widths[0] if widths[1:] and len({*widths}) == 1 else 0
+        widths = [len(row) for row, mark, following in pairs if mark in "mx" and following == "c"]
+        return widths[0] if len(widths) > 1 and len({*widths}) == 1 else 0
 
 
 def _is_dmesg(stamp: re.Match[str], syslog: re.Match[str] | None) -> bool:
-    """`drbd r0: ...` looks like a host and a program, but only a program has a process id."""
+    """Return whether a row with `stamp` is one of dmesg.
+
+    `drbd r0: ...` looks like a host and a program, but only a program has a process id.
+    """
     is_ctime = (
         stamp["bracket"] and stamp["month"] and not OF_APACHE.match(stamp.string, stamp.end())
     )
@@ -240,12 +252,13 @@ def _is_dmesg(stamp: re.Match[str], syslog: re.Match[str] | None) -> bool:
 
 
 def _continues(row: str) -> bool:
+    """Return whether `row` may be the rest of a wrapped message."""
     text = row.lstrip("> \t")
     is_other = text.startswith(("-- ", "#", "```", "[root@")) or LOST.match(row)
     return bool(text.strip("-.`[] \r…")) and not is_other
 
 
-def _vm(name: str, head: str) -> str:
+def _vm_of_log(name: str, head: str) -> str:
     """Return the name of the VM, if it is the log that libvirt keeps for one."""
     if not OF_VM.search(f"\n{head}"):
         return ""

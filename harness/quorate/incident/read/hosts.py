@@ -30,10 +30,11 @@ def name_hosts(logs: Sequence[Log]) -> list[str]:
     for log in logs:
         label = labels[log.name]
         stated = next(iter(log.hosts)) if len(log.hosts) == 1 else log.own_node
-        name = stated or _in_path(log.name, known) or by_label.get(label, "")
+        name = stated or _node_in_path(log.name, known) or by_label.get(label, "")
         if not name:
             name = next(iter(log.hosts), label if len(logs) > 1 and label else "localhost")
-            guesses += [] if log.hosts else [f"The node of {log.name}: it is called {name} here."]
+            if not log.hosts:
+                guesses.append(f"The node of {log.name}: it is called {name} here.")
         log.rename(dict.fromkeys(NO_HOST, name))
     return guesses
 
@@ -41,31 +42,35 @@ def name_hosts(logs: Sequence[Log]) -> list[str]:
 def common_folder(names: Sequence[str]) -> str:
     """Return the folder that has all files, with a slash at its end, or nothing."""
     levels = zip(*(name.split("/")[:-1] for name in names), strict=False)
-    return "".join(f"{level[0]}/" for level in takewhile(lambda one: len({*one}) == 1, levels))
+    return "".join(
+        f"{level[0]}/" for level in takewhile(lambda folders: len({*folders}) == 1, levels)
+    )
 
 
 def _separate_namesakes(logs: Sequence[Log]) -> None:
-    """Machines that were cloned may log under one name."""
+    """Give cloned machines that log under one host name their names in Pacemaker."""
     by_host: dict[str, list[Log]] = defaultdict(list)
     for log in logs:
         if len(log.hosts) == 1 and log.own_node:
             by_host[next(iter(log.hosts))].append(log)
     for host, alike in by_host.items():
         nodes = {short(log.own_node) for log in alike}
-        for log in alike if len(nodes) > 1 and short(host) not in nodes else ():
-            log.rename({host: log.own_node})
+        if len(nodes) > 1 and short(host) not in nodes:
+            for log in alike:
+                log.rename({host: log.own_node})
 
 
-def _in_path(path: str, known: dict[str, str]) -> str:
+def _node_in_path(path: str, known: dict[str, str]) -> str:
     """Return the node that a path names last."""
-    found = [
+    mentions = [
         (match.end(), len(name), whole)
         for name, whole in known.items()
         for match in re.finditer(rf"(?<![^\W_]){re.escape(name)}(?![^\W_])", path.lower())
     ]
-    return max(found)[2] if found else ""
+    return max(mentions)[2] if mentions else ""
 
 
 def _label(path: str) -> str:
+    """Return what is left of `path` without the parts that all nodes share."""
     parts = (part.strip("._- ") for part in USUAL.sub("", path).split("/"))
     return re.sub(r"[^\w-]+", "-", "-".join(filter(None, parts)))

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from quorate.incident.line import Line
 from quorate.incident.read.formats import MOST_WRAPPED, Reader
-from quorate.incident.read.saved import decoded
+from quorate.incident.read.saved import decode_log
 from quorate.incident.read.times import Calendar
 from quorate.incident.read.unpack import HEAD, Stored
 from quorate.site.read.source import Place
@@ -39,17 +39,17 @@ class Block(NamedTuple):
 
 
 class Log:
-    """Its times are those of its own clock."""
+    """One log file. Its times are those of its own clock."""
 
     def __init__(self, stored: Stored, calendar: Calendar) -> None:
         self.name, self._path = stored.name, stored.path
         self.size = self._path.stat().st_size
         with self._path.open("rb") as stream:
-            head = decoded(stream.read(2 * HEAD))
+            head = decode_log(stream.read(2 * HEAD))
             stream.seek(max(0, self.size - SAMPLE))
-            tail = decoded(stream.read()).partition("\n")[2]
+            tail = decode_log(stream.read()).partition("\n")[2]
         self._reader = Reader(self.name, head, calendar)
-        self._mark = lru_cache(MOST_SHAPES)(lambda row: self._reader.mark(decoded(row)))
+        self._mark = lru_cache(MOST_SHAPES)(lambda row: self._reader.mark(decode_log(row)))
         self._names: dict[str, str] = {}
         self.style = self._reader.style(head)
         sample = [*islice(self._reader.lines(head), 100), *self._reader.lines(tail)]
@@ -87,21 +87,22 @@ class Log:
                 rows = data.translate(ONES).split(b"\n")
                 distinct = b"\n".join({*rows})  # most words are in no row, and most rows repeat
                 found_words = (word for word in words if word.translate(ONES) in distinct)
-                positions = [at for word in found_words for at in _find(data, word)]
-                positions += (found.start() for found in pattern.finditer(data))
+                positions = [at for word in found_words for at in _positions_of(data, word)]
+                positions += (match.start() for match in pattern.finditer(data))
                 for begin in sorted({data.rfind(b"\n", 0, at) + 1 for at in positions}):
-                    if (gist := _gist(data, begin)) not in useless and (
-                        line := self._at(data, begin, number)
-                    ):
-                        known.append(line := line._replace(node=line.node or self._names[""]))
-                        if not note(line) and gist and len(useless) < MOST_SHAPES:
-                            useless.add(gist)
+                    gist = _gist(data, begin)
+                    if gist in useless or not (line := self._message_at(data, begin, number)):
+                        continue
+                    line = line._replace(node=line.node or self._names[""])
+                    known.append(line)
+                    if not note(line) and gist and len(useless) < MOST_SHAPES:
+                        useless.add(gist)
                 if times_s := [line.at_s for line in known]:
                     self.blocks.append(Block(offset, number, min(times_s), max(times_s)))
                 self.nodes.update(line.node or self._names[""] for line in known)
                 self.has_stack = self.has_stack or any(word in data for word in OF_STACK)
                 self.has_kernel = self.has_kernel or b" kernel: " in data
-                self._count(rows, number)
+                self._count_rows(rows, number)
                 offset, number = offset + len(data), number + data.count(b"\n")
 
     def between(
@@ -115,7 +116,8 @@ class Log:
         for block in self.blocks:
             if block.from_s > until_s or block.until_s < from_s:
                 continue
-            self.parsed += len(data := self._read(block))
+            data = self._read(block)
+            self.parsed += len(data)
             shapes = data.translate(None, DIGITS).split(b"\n")
             pairs = zip(data.split(b"\n"), shapes, strict=True)
             rest = b"\n".join(b"" if shape in dull else text for text, shape in pairs)
@@ -133,7 +135,7 @@ class Log:
 
     @cached_property
     def spread(self) -> list[Line]:
-        """Lines from all parts of it, which show what is usual. A short log gives all."""
+        """Lines from all parts of the log, which show what is usual. A short log gives all."""
         with self._path.open("rb") as stream:
             parts = range(0, self.size, max(SAMPLE, self.size // PARTS))
             data = b"".join(os.pread(stream.fileno(), SAMPLE, at) for at in parts)
@@ -146,15 +148,16 @@ class Log:
         block = self.blocks[before - 1]
         skipped = number - block.line
         rows = self._read(block).split(b"\n", skipped + MOST_WRAPPED + 1)[skipped:]
-        return self._reader.shown(decoded(b"\n".join(rows[: MOST_WRAPPED + 1])))
+        return self._reader.shown(decode_log(b"\n".join(rows[: MOST_WRAPPED + 1])))
 
-    def _count(self, rows: list[bytes], number: int) -> None:
-        """Rows that begin alike but for their digits are looked at once."""
+    def _count_rows(self, rows: list[bytes], number: int) -> None:
+        """Count the `rows` that were read and lost. Rows that begin alike are looked at once."""
         heads = [row[: row.find(b": ", 0, 300) % 301 + 2] for row in rows]  # up to the program
         marks = "".join(map(self._mark, heads))
-        marks = NO_MESSAGE.sub(lambda found: self._mark(rows[found.start()][:300]), marks)
-        rest = MESSAGE.sub(lambda found: "m" * len(found[0]), marks) if "c" in marks else marks
-        self.read, self.lost = self.read + rest.count("m"), self.lost + rest.count("x")
+        marks = NO_MESSAGE.sub(lambda match: self._mark(rows[match.start()][:300]), marks)
+        rest = MESSAGE.sub(lambda match: "m" * len(match[0]), marks) if "c" in marks else marks
+        self.read += rest.count("m")
+        self.lost += rest.count("x")
         if "x" in rest and not self.first_lost:
             self.first_lost = Place(self.name, number + rest.index("x"))
 
@@ -162,8 +165,8 @@ class Log:
         """Return the node whose operations it has. Only a log without a host is read far."""
         with self._path.open("rb") as stream:
             while data := stream.read(HEAD):
-                if found := Counter(map(b"".join, RESULT.findall(data))).most_common(1):
-                    return found[0][0].decode()
+                if commonest := Counter(map(b"".join, RESULT.findall(data))).most_common(1):
+                    return commonest[0][0].decode()
                 if self.hosts:
                     break
         return ""
@@ -180,10 +183,10 @@ class Log:
         begins = {
             data.rfind(b"\n", 0, at) + 1 for at in (*range(0, len(data), SAMPLE), len(data) - 1)
         }
-        spread = (self._at(data, begin, number) for begin in begins)
+        spread = (self._message_at(data, begin, number) for begin in begins)
         return [*islice(self._lines(data[:SAMPLE]), 1), *filter(None, spread)]
 
-    def _at(self, data: bytes, begin: int, number: int) -> Line | None:
+    def _message_at(self, data: bytes, begin: int, number: int) -> Line | None:
         """Return the message that has a row. In a mail, it may have several."""
         end = data.find(b"\n", begin) + 1 or len(data)
         if not data.startswith(data[begin : begin + 6], end):
@@ -196,8 +199,8 @@ class Log:
         return None
 
     def _lines(self, data: bytes, number: int = 1) -> Iterator[Line]:
-        """A line without a host keeps none: it belongs to the line before it."""
-        for line in self._reader.lines(decoded(data), number):
+        """Yield the lines in `data`. One without a host gets none: it is of the one before."""
+        for line in self._reader.lines(decode_log(data), number):
             name = line.node and self._names.get(line.node)
             yield line._replace(node=name) if name else line
 
@@ -211,7 +214,8 @@ def _gist(data: bytes, begin: int) -> bytes:
     return head.translate(None, DIGITS) + text.partition(b" | ")[0]
 
 
-def _find(data: bytes, word: bytes) -> Iterator[int]:
+def _positions_of(data: bytes, word: bytes) -> Iterator[int]:
+    """Yield each position of `word` in `data`."""
     at = data.find(word)
     while at >= 0:
         yield at

@@ -8,7 +8,7 @@ from itertools import chain
 from statistics import median
 
 from quorate.incident.line import STACK, Line
-from quorate.incident.messages import Kind, facts_of, understood
+from quorate.incident.messages import Kind, fact_of, facts_of
 from quorate.incident.read.clocks import VERSION, WORDS, Clock, Clocks
 from quorate.incident.read.hosts import name_hosts
 from quorate.incident.read.log import Log
@@ -31,10 +31,12 @@ HOUR_S, DAY_S = 3600, 86400
 
 
 class Periods:
-    """Scans all logs once."""
+    """The logs of all nodes, scanned once, and the periods in them that are worth reading."""
 
     def __init__(self, stored: Sequence[Stored], progress: Callable[[str], None]) -> None:
-        self.calendar = Calendar(max(DATED_S * 2, *(f.changed_s for f in stored)) - 180 * DAY_S)
+        self.calendar = Calendar(
+            max(DATED_S * 2, *(file.changed_s for file in stored)) - 180 * DAY_S
+        )
         self.logs = [Log(file, self.calendar) for file in stored]
         if dated := [at_s for log in self.logs for at_s in log.dated_s]:
             self.calendar.near_s = median(dated)
@@ -65,7 +67,7 @@ class Periods:
         """Note a line of the quick pass. Return whether a repetition of it can matter."""
         clock = Clock(short(line.node), style)
         is_shared = self.clocks.note(clock, line)
-        kind = fact.kind if (fact := understood(line)) else Kind.ERROR
+        kind = fact.kind if (fact := fact_of(line)) else Kind.ERROR
         if kind is Kind.BOOTED:
             self._boots.append(line)
         if fact and kind in ENDS:
@@ -88,6 +90,7 @@ class Periods:
         return min(times_s), max(times_s)
 
     def _times_s(self) -> list[float]:
+        """Return the first and the last time of each block of the logs, on the common clock."""
         return [
             at_s - self.clocks.lead_s(Clock(short(log.first.node), log.style), at_s)
             for log in self.used
@@ -99,37 +102,39 @@ class Periods:
         """Return the periods around the signs between two moments. Small logs are one period."""
         if self.is_small:
             return [(min(self._times_s()) - DAY_S, max(self._times_s()) + DAY_S)]
-        found: list[tuple[float, float]] = []
+        periods: list[tuple[float, float]] = []
         signs_s = sorted(at_s - self.clocks.lead_s(clock, at_s) for clock, at_s in self._minutes)
         for at_s in (at_s for at_s in signs_s if from_s - 60 <= at_s <= until_s):
-            if not found or at_s - BEFORE_S > found[-1][1]:
-                found.append((at_s - BEFORE_S, at_s + AFTER_S))
-            elif at_s - found[-1][0] < LONGEST_S:
-                found[-1] = found[-1][0], at_s + AFTER_S
+            if not periods or at_s - BEFORE_S > periods[-1][1]:
+                periods.append((at_s - BEFORE_S, at_s + AFTER_S))
+            elif at_s - periods[-1][0] < LONGEST_S:
+                periods[-1] = periods[-1][0], at_s + AFTER_S
             else:
-                found[-1:] = [(found[-1][0], at_s - 120), (at_s - 120, at_s + AFTER_S)]
-        return found
+                periods[-1:] = [(periods[-1][0], at_s - 120), (at_s - 120, at_s + AFTER_S)]
+        return periods
 
     def lines(self, from_s: float, until_s: float) -> list[Line]:
         """Return the lines of a period that can matter, and the ends and boots around it."""
-        found: list[Line] = []
+        kept: list[Line] = []
         files: dict[int, str] = {}
-        wanted = (self._wanted(log, from_s, until_s, Sieve().is_dull) for log in self.used)
+        wanted = (
+            self._lines_on_common_clock(log, from_s, until_s, Sieve().is_dull) for log in self.used
+        )
         for line in chain.from_iterable(wanted):
             file, second = line.place.file, hash((short(line.node), line.text)) + int(line.at_s)
             if second in files or any(files.get(second + step, file) != file for step in (-1, 1)):
                 continue
-            if len(found) >= MOST_LINES:
+            if len(kept) >= MOST_LINES:
                 self.crowded_s.append(from_s)
                 break
             files[second] = file
-            found.append(line)
+            kept.append(line)
         later = sorted(
             (boot for boot in self._boots if 0 <= boot.at_s - until_s < DAY_S), reverse=True
         )
         booted = {short(boot.node) for boot in self._boots if from_s <= boot.at_s < until_s}
-        ends = filter(None, (self._end(node, from_s) for node in booted))
-        return [*ends, *found, *{boot.node: boot for boot in later}.values()]
+        ends = filter(None, (self._last_line_before_silence(node, from_s) for node in booted))
+        return [*ends, *kept, *{boot.node: boot for boot in later}.values()]
 
     def whole_logs(self, from_s: float, until_s: float) -> tuple[list[Line], list[Line]]:
         """Return as `near`, for a period of any length: only the first few lines of each shape."""
@@ -145,24 +150,24 @@ class Periods:
         most = MOST_LINES if is_long else MOST_LINES // 10
 
         def is_dull(line: Line) -> bool:
-            if (
-                is_long
-                and len(counts) > most // MOST_ALIKE
-                and line.program != "kernel"
-                and not may_tell(line)
-            ):
+            is_crowded = is_long and len(counts) > most // MOST_ALIKE
+            if is_crowded and line.program != "kernel" and not may_tell(line):
                 return True
-            counts[key := (line.place.file, line.shape, is_long or line.at_s // 60)] += 1
+            minute = None if is_long else line.at_s // 60
+            key = line.place.file, line.shape, minute
+            counts[key] += 1
             return counts[key] > (MOST_ALIKE if is_long else MOST_IN_MINUTE)
 
         for log in self.used:
-            if own := deque(self._wanted(log, from_s, until_s, is_dull), most):
-                lead_s = self.clocks.lead_s(Clock(short(own[-1].node), log.style), until_s)
+            if lines_of_log := deque(
+                self._lines_on_common_clock(log, from_s, until_s, is_dull), most
+            ):
+                lead_s = self.clocks.lead_s(Clock(short(lines_of_log[-1].node), log.style), until_s)
                 usual += (line._replace(at_s=line.at_s - lead_s) for line in log.spread)
-                near += own
+                near += lines_of_log
         return near, usual
 
-    def _end(self, node: str, at_s: float) -> Line | None:
+    def _last_line_before_silence(self, node: str, at_s: float) -> Line | None:
         """Return the line by which a node had gone down, if it was silent until a moment."""
         ends = (
             line._replace(at_s=line.at_s - self.clocks.lead_s(clock, line.at_s))
@@ -178,14 +183,16 @@ class Periods:
                     return None
         return end
 
-    def _wanted(
+    def _lines_on_common_clock(
         self, log: Log, from_s: float, until_s: float, is_dull: Callable[[Line], bool]
     ) -> Iterator[Line]:
+        """Yield the lines of `log` in a period that are not dull, on the common clock."""
+
         @cache
         def lead_s(node: str, hour: float) -> float:
             return self.clocks.lead_s(Clock(short(node), log.style), (hour + 0.5) * HOUR_S)
 
-        leads_s = [lead_s(n, at_s // HOUR_S) for n in log.nodes for at_s in (from_s, until_s)]
+        leads_s = [lead_s(name, at_s // HOUR_S) for name in log.nodes for at_s in (from_s, until_s)]
         period = from_s + min(leads_s, default=0), until_s + max(leads_s, default=0)
         if log.blocks and log.blocks[0].from_s < period[0] < log.blocks[-1].until_s:
             node = log.first.node or min(log.nodes)
@@ -206,7 +213,7 @@ class Sieve:
 
     def is_dull(self, line: Line) -> bool:
         """Return whether a line is of no use. The first ones of a minute show that a node runs."""
-        if understood(line) or (line.program.startswith(STACK) and NUMBERED.search(line.text)):
+        if fact_of(line) or (line.program.startswith(STACK) and NUMBERED.search(line.text)):
             return False
         tells = may_tell(line)
         key = line.node, line.program if tells else "", line.at_s // 60

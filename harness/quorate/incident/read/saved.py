@@ -22,7 +22,7 @@ RUN_TOGETHER = re.compile(
 LONE_RETURN = re.compile(rb"\r(?![\r\n])")
 
 
-def decoded(data: bytes) -> str:
+def decode_log(data: bytes) -> str:
     """Return a log's text without colours, and without the zeros that a crash leaves."""
     text = data.replace(b"\0", b"").replace(b"\r", b"").decode(errors="replace")
     if not text.isascii():
@@ -31,7 +31,7 @@ def decoded(data: bytes) -> str:
     return ESCAPE.sub("", text) if "\x1b" in text else text
 
 
-def restored(head: bytes, rest: Iterable[bytes]) -> Iterator[bytes] | None:
+def restore_saved_log(head: bytes, rest: Iterable[bytes]) -> Iterator[bytes] | None:
     """Return a file in the form that can be searched as bytes, or None if it has that form.
 
     Its lines keep their numbers, unless they were run together.
@@ -40,12 +40,12 @@ def restored(head: bytes, rest: Iterable[bytes]) -> Iterator[bytes] | None:
     if decode_chunks([head])[1] != "utf-8":
         texts = map(str.encode, decode_chunks(chunks)[0])
         first = next(texts, b"")
-        return restored(first, texts) or chain([first], texts)
+        return restore_saved_log(first, texts) or chain([first], texts)
     if len(LONE_RETURN.findall(head)) > head.count(b"\n"):
         return (chunk.replace(b"\r\n", b"\n").replace(b"\r", b"\n") for chunk in chunks)
     if 2 * len(RUN_TOGETHER.findall(head)) > head.count(b"\n") + 2:
         return (RUN_TOGETHER.sub(b"\n", chunk) for chunk in chunks)
-    return map(_unescaped, chunks) if ESCAPED.search(head) else None
+    return map(_unescape, chunks) if ESCAPED.search(head) else None
 
 
 def parts_of_mail(data: bytes) -> list[tuple[str, bytes]]:
@@ -60,8 +60,9 @@ def parts_of_mail(data: bytes) -> list[tuple[str, bytes]]:
     ]
 
 
-def _unescaped(chunk: bytes) -> bytes:
+def _unescape(chunk: bytes) -> bytes:
+    """Return `chunk` without the escapes of Markdown, and the tags and entities of HTML."""
     text = re.sub(r"\\([][_*()<>#|.-])", r"\1", chunk.decode(errors="surrogateescape"))
     text = re.sub(r"</?(?:br|p|pre|code|div|span|tt)\b[^<>\n]{0,200}>", "", text)
-    text = re.sub(r"&#?\w{1,8};", lambda found: html.unescape(found[0]).replace("\n", " "), text)
+    text = re.sub(r"&#?\w{1,8};", lambda entity: html.unescape(entity[0]).replace("\n", " "), text)
     return text.encode(errors="surrogateescape")

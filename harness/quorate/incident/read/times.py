@@ -91,8 +91,8 @@ def moment(at_s: float) -> str:
 
 def stamp_of(text: str) -> re.Match[str] | None:
     """Return the time at the beginning of a line."""
-    found = STAMP.match(text, 0, 400)
-    return found if found and (not found["month"] or _month(found["month"])) else None
+    stamp = STAMP.match(text, 0, 400)
+    return stamp if stamp and (not stamp["month"] or _month(stamp["month"])) else None
 
 
 def style_of(stamp: re.Match[str]) -> str:
@@ -106,30 +106,33 @@ def style_of(stamp: re.Match[str]) -> str:
 
 @lru_cache(maxsize=256)
 def _month(name: str) -> int:
-    """Chinese, Japanese and Korean write its number."""
+    """Return the number of the month `name`, or 0. Chinese, Japanese and Korean write that."""
     number = re.match("[0-9]+", name)
     return int(number[0]) if number else MONTHS.get(name.lower(), 0)
 
 
 @lru_cache(maxsize=4096)
 def _minute_s(text: str, month: str | None, year: str | None, near_s: float) -> float:
+    """Return the seconds of the minute `text`. Without a year, take the one nearest `near_s`."""
     numbers = [*map(int, re.findall("[0-9]+", text.removeprefix(month or "")))]
     if not month:
-        return _checked(*numbers)
+        return _date_s(*numbers)
     day, *stated, hour, minute = numbers
     near = gmtime(near_s).tm_year
     years = stated or ([int(year)] if year else [near - 1, near, near + 1])
-    times_s = (_checked(each, _month(month), day, hour, minute) for each in years)
+    times_s = (_date_s(candidate, _month(month), day, hour, minute) for candidate in years)
     return min(times_s, key=lambda at_s: abs(at_s - near_s))
 
 
-def _checked(year: int, month: int, day: int, hour: int, minute: int) -> float:
+def _date_s(year: int, month: int, day: int, hour: int, minute: int) -> float:
+    """Return the seconds of a minute, or raise ValueError if there is no such date."""
     if not (1970 <= year < 2200 and 1 <= day <= 31 and hour < 24 and minute < 60):
         raise ValueError("no such date")
     return timegm((year, month, day, hour, minute, 0))
 
 
 def _zone_s(text: str) -> int:
+    """Return the offset of a zone such as `+02:00` from UTC."""
     if text[0] not in "+-":
         return 0
     return int(text[:3]) * 3600 + int(text[0] + (text[3:].strip(":") or "0")) * 60

@@ -120,9 +120,9 @@ class Unpacked:
             for part, data in saved.parts_of_mail(mail):
                 self._visit(FoundFile(f"{name}/{part}", part, at_s, partial(io.BytesIO, data)))
         else:
-            if restored := saved.restored(head, chunks):
+            if restored := saved.restore_saved_log(head, chunks):
                 head, chunks, path = next(restored), restored, None
-            is_log = _is_log(name, saved.decoded(head))
+            is_log = _is_log(name, saved.decode_log(head))
             if is_log and ZEROS_BETWEEN.search(head[: 2**12].decode(errors="replace")):
                 self.unread.append(f"{name}: {UNMARKED}")
             elif is_log:
@@ -148,7 +148,7 @@ def _is_log(name: str, head: str) -> bool:
 
 
 def _other(name: str, head: bytes) -> OtherFile:
-    text = saved.decoded(head[: 2**16])
+    text = saved.decode_log(head[: 2**16])
     if re.search("[\x01-\x08\x0e-\x1a]", text[:1000]):
         return OtherFile(name)
     if (logged := LOOKS_LOGGED.search(text)) and OF_CLUSTER.search(f"{name} {text}"):

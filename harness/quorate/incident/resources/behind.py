@@ -9,7 +9,13 @@ from quorate.incident.drbd.promotion import why_unusable
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import Line
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.node.complaints import OF_DISKS, SLOWING, complaint, why_denied, why_killed
+from quorate.incident.node.complaints import (
+    OF_DISKS,
+    SLOWING,
+    deepest_complaint,
+    why_denied,
+    why_killed,
+)
 from quorate.incident.spans import LAST_S
 
 NO_DATA = re.compile(r"(?i)UpToDate|outdated|medium type|no data available")
@@ -18,33 +24,43 @@ GONE = re.compile(r"(?i)not running|is down|stopped|shut off|dead|killed|paused|
 """Words for a failure that may have its cause in DRBD, in a disk, or in the end of a process."""
 
 
-def behind(
+def cause_behind(
     evidence: Evidence, failure: Fact, line: Line | None, period: tuple[float, float]
 ) -> Chain:
     """Return the cause of a failure and of its own words, which are in `line`."""
     if evidence.is_fence_device(failure):
         return Chain()
-    said = f"{line.text if line else ''} {failure.detail}"
-    is_of_other_agent = line and line.agent_of and "drbd" not in said
-    found = why_denied(evidence, line) if line else Chain()
-    if NO_DATA.search(said) or (failure.action == "promote" and not is_of_other_agent):
-        found = found or why_unusable(evidence, failure.node, period[1], [failure.resource])
-    found = found or _of_node(evidence, failure, said, period, has_words=bool(line))
-    return Chain() if found and line and found.place == line.place else found
+    words_of_failure = f"{line.text if line else ''} {failure.detail}"
+    is_of_other_agent = line and line.agent_of and "drbd" not in words_of_failure
+    cause = why_denied(evidence, line) if line else Chain()
+    if NO_DATA.search(words_of_failure) or (failure.action == "promote" and not is_of_other_agent):
+        cause = cause or why_unusable(evidence, failure.node, period[1], [failure.resource])
+    cause = cause or _trouble_of_node(
+        evidence, failure, words_of_failure, period, has_words=bool(line)
+    )
+    return Chain() if cause and line and cause.place == line.place else cause
 
 
-def _of_node(
-    evidence: Evidence, failure: Fact, said: str, period: tuple[float, float], *, has_words: bool
+def _trouble_of_node(
+    evidence: Evidence,
+    failure: Fact,
+    words_of_failure: str,
+    period: tuple[float, float],
+    *,
+    has_words: bool,
 ) -> Chain:
+    """Return the trouble of the node that fits what was said about `failure`."""
     node, from_s, at_s = failure.node, period[0], failure.at_s
     if failure.is_timeout:
-        return why_frozen(evidence, node, at_s) or complaint(evidence, node, from_s, at_s, SLOWING)
-    if OF_DISK.search(said):
-        return complaint(evidence, node, from_s - LAST_S, at_s, OF_DISKS)
-    if failure.action == "monitor" and GONE.search(said):
+        return why_frozen(evidence, node, at_s) or deepest_complaint(
+            evidence, node, from_s, at_s, SLOWING
+        )
+    if OF_DISK.search(words_of_failure):
+        return deepest_complaint(evidence, node, from_s - LAST_S, at_s, OF_DISKS)
+    if failure.action == "monitor" and GONE.search(words_of_failure):
         kills = [kill.line for kill in evidence.all(Kind.KILLED, *period, node=node)]
-        if words.is_known(evidence, failure):
-            kills = words.naming(evidence, failure, kills)
+        if words.is_agent_known(evidence, failure):
+            kills = words.lines_naming_resource(evidence, failure, kills)
         if kills:
             return why_killed(evidence, kills[-1])
-    return Chain() if has_words else complaint(evidence, node, from_s, at_s, OF_DISKS)
+    return Chain() if has_words else deepest_complaint(evidence, node, from_s, at_s, OF_DISKS)

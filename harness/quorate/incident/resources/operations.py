@@ -9,7 +9,7 @@ from quorate.incident.chain import Chain, Fix, logged, not_found
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import Line
 from quorate.incident.messages import Fact, Kind
-from quorate.incident.resources.behind import GONE, behind
+from quorate.incident.resources.behind import GONE, cause_behind
 from quorate.incident.resources.guests import why_silently_failed
 from quorate.incident.spans import LAST_S, NOTICE_S, SLACK_S
 from quorate.incident.troubles import is_noise, trouble_of
@@ -27,36 +27,37 @@ CLEAN_UP = "Then type `crm_resource --cleanup --resource {}`."
 
 def failures(evidence: Evidence, from_s: float, until_s: float, **same: str) -> list[Fact]:
     """Return each failed operation once, from the line that says most about it."""
-    found: list[Fact] = []
+    distinct: list[Fact] = []
     latest: dict[tuple[str, str, str], int] = {}
     for kind in (Kind.FAILED, Kind.FAILED_EARLIER):
         for fact in evidence.all(kind, -inf, until_s, **same):
             key = fact.node, fact.resource, fact.action.replace("probe", "monitor")
-            known = found[latest[key]] if key in latest else None
+            known = distinct[latest[key]] if key in latest else None
             if not known or (kind is Kind.FAILED and fact.at_s > known.at_s + 2 * SLACK_S):
-                latest[key] = len(found)
-                found.append(fact)
-            elif kind is known.kind and _worth(fact) > _worth(known):
-                found[latest[key]] = fact
-    return sorted((fact for fact in found if fact.at_s >= from_s), key=lambda fact: fact.at_s)
+                latest[key] = len(distinct)
+                distinct.append(fact)
+            elif kind is known.kind and _report_rank(fact) > _report_rank(known):
+                distinct[latest[key]] = fact
+    return sorted((fact for fact in distinct if fact.at_s >= from_s), key=lambda fact: fact.at_s)
 
 
-def _worth(failure: Fact) -> tuple[bool, int]:
+def _report_rank(failure: Fact) -> tuple[bool, int]:
+    """Rank the reports of one `failure`: that of its own node first, then the longer reason."""
     return failure.line.node == failure.node and bool(failure.detail), len(failure.detail)
 
 
 def why_failed(evidence: Evidence, failure: Fact) -> Chain:
     """Return the chain of a failed operation."""
-    effect, line = _effect(evidence, failure), _words(evidence, failure)
-    if earlier := _earlier(evidence, failure, has_words=bool(line)):
+    effect, line = _effect_of_failure(evidence, failure), _most_telling_line(evidence, failure)
+    if earlier := _failure_before_stop(evidence, failure, has_words=bool(line)):
         return effect.because(why_failed(evidence, earlier))
     if stopped := _stopped_before(evidence, failure):
         return effect.because(stopped)
-    below = behind(evidence, failure, line, _period(evidence, failure))
+    below = cause_behind(evidence, failure, line, _operation_period(evidence, failure))
     if not (line or below or failure.is_timeout):
-        line = _of_worker(evidence, failure)
+        line = _worker_complaint(evidence, failure)
     if line:
-        cause = words.quoted(evidence, line, _fix(evidence, failure, line))
+        cause = words.quote_as_cause(evidence, line, _fix_of_failure(evidence, failure, line))
         return effect.because(cause.because(below))
     if not (below or failure.is_timeout):
         below = why_silently_failed(evidence, failure)
@@ -66,9 +67,17 @@ def why_failed(evidence: Evidence, failure: Fact) -> Chain:
         return effect  # Pacemaker has given the reason
     seen = evidence.lines(failure.node, failure.at_s - LAST_S, failure.at_s + SLACK_S)
     if seen and failure.kind is Kind.FAILED:
-        own = (e for e in seen if e.agent_of == failure.resource and e.at_s >= failure.at_s - 1)
-        if state := next((each for each in own if GONE.search(each.text)), None):
-            effect = effect.because(words.quoted(evidence, state))  # an agent logs that as INFO
+        agent_lines = (
+            candidate
+            for candidate in seen
+            if candidate.agent_of == failure.resource and candidate.at_s >= failure.at_s - 1
+        )
+        if state := next(
+            (candidate for candidate in agent_lines if GONE.search(candidate.text)), None
+        ):
+            effect = effect.because(
+                words.quote_as_cause(evidence, state)
+            )  # an agent logs that as INFO
         own_log = f"the log of {failure.resource} itself on {failure.node}"
         return effect.because(not_found(own_log, from_resource=True))
     return effect.because(not_found(f"the journal of {failure.node} from the time of that failure"))
@@ -97,39 +106,44 @@ def _stopped_before(evidence: Evidence, failure: Fact) -> Chain:
     return logged(text, done[-1].line, f"Check that {name} runs again.").then(CLEAN_UP.format(name))
 
 
-def _of_worker(evidence: Evidence, failure: Fact) -> Line | None:
+def _worker_complaint(evidence: Evidence, failure: Fact) -> Line | None:
     """Return what libvirt or a unit complained of, where nothing tells a resource's agent."""
-    if words.is_known(evidence, failure) or evidence.is_fence_device(failure):
+    if words.is_agent_known(evidence, failure) or evidence.is_fence_device(failure):
         return None
     at_s, is_monitor = failure.at_s, failure.action == "monitor"
-    found = []
+    complaints = []
     for line in evidence.lines(failure.node, at_s - NOTICE_S, at_s + 1):
         is_near = at_s - line.at_s <= SLACK_S
         is_crash = is_monitor and bool(re.search("code=(killed|dumped)", line.text))
         is_of_unit = line.program == "systemd" and ".service: " in line.text
         is_worker = line.is_of_vm or (is_of_unit and (is_near or is_crash))
-        found += [line] if is_worker and line.is_complaint and not is_noise(line) else []
-    return words.most_telling(found)
+        if is_worker and line.is_complaint and not is_noise(line):
+            complaints.append(line)
+    return words.most_telling(complaints)
 
 
-def _effect(evidence: Evidence, failure: Fact) -> Chain:
+def _effect_of_failure(evidence: Evidence, failure: Fact) -> Chain:
+    """Return the first link of the chain of `failure`, with Pacemaker's own reason."""
     what = (
         f"the {NOUNS.get(failure.action, failure.action)} of {failure.resource} on {failure.node}"
     )
     if failure.is_timeout:
-        text = f"{what} timed out{_after(evidence, failure)}"
+        text = f"{what} timed out{_timeout_suffix(evidence, failure)}"
     else:
-        result = words.safe(evidence, failure.line, failure.detail)
+        result = words.safe_text(evidence, failure.line, failure.detail)
         result = re.sub(r"^\d+ \((.*)\)$| \(\d+\)$", r"\1", result)
         result = re.sub(
             r"(?i)^(?:unknown )?error(?: occurred)?(?:$|: | \((.*?)\.?\)$)", r"\1", result
         )
         verb = "failed" if failure.kind is Kind.FAILED else "had failed"
-        text = f"{what} {verb}" + ("" if result in ("", "failed") else f" ({result})")
-    return logged(text, failure.line, _fix(evidence, failure, None)).of(failure.resource)
+        text = f"{what} {verb}"
+        if result not in ("", "failed"):
+            text += f" ({result})"
+    return logged(text, failure.line, _fix_of_failure(evidence, failure, None)).of(failure.resource)
 
 
 def _timeout_s(evidence: Evidence, failure: Fact) -> float:
+    """Return the timeout of the failed operation, by its line or by the CIB; or 0."""
     if stated := re.search(r"(?:after |timeout=)(\w+)", f"{failure.detail} {failure.line.text}"):
         return Value("timeout", stated[1], failure.line.place).seconds()
     site = evidence.site_at(failure.at_s)
@@ -137,11 +151,12 @@ def _timeout_s(evidence: Evidence, failure: Fact) -> float:
     return resource.timeout_s(failure.action) if resource else 0
 
 
-def _after(evidence: Evidence, failure: Fact) -> str:
+def _timeout_suffix(evidence: Evidence, failure: Fact) -> str:
     return f" after {timeout_s:g} s" if (timeout_s := _timeout_s(evidence, failure)) else ""
 
 
-def _fix(evidence: Evidence, failure: Fact, line: Line | None) -> Fix:
+def _fix_of_failure(evidence: Evidence, failure: Fact, line: Line | None) -> Fix:
+    """Return the fix of `failure`, for which `line` has the words."""
     name, node = failure.resource, failure.node
     if evidence.is_fence_device(failure):
         return check_fence_device(name)
@@ -160,47 +175,54 @@ def _fix(evidence: Evidence, failure: Fact, line: Line | None) -> Fix:
     return f"Correct that error of {name} on {node}." if line else f"Check {name} on {node}."
 
 
-def begun(evidence: Evidence, result: Fact) -> Fact | None:
+def beginning_of(evidence: Evidence, result: Fact) -> Fact | None:
     """Return the beginning of an operation. A monitor that repeats has none."""
     same = {"node": result.node, "resource": result.resource, "action": result.action}
-    return (
-        None
-        if result.action == "monitor"
-        else evidence.before(Kind.BEGUN, result.at_s, inf, **same)
-    )
+    if result.action == "monitor":
+        return None
+    return evidence.before(Kind.BEGUN, result.at_s, inf, **same)
 
 
-def _period(evidence: Evidence, result: Fact) -> tuple[float, float]:
-    beginning = begun(evidence, result)
+def _operation_period(evidence: Evidence, result: Fact) -> tuple[float, float]:
+    """Return the time in which the operation of `result` ran."""
+    beginning = beginning_of(evidence, result)
     length_s = max(LAST_S, _timeout_s(evidence, result))
     return (beginning.at_s if beginning else result.at_s - length_s) - 1, result.at_s + 1
 
 
-def _words(evidence: Evidence, failure: Fact) -> Line | None:
+def _most_telling_line(evidence: Evidence, failure: Fact) -> Line | None:
     """Return the most telling line. What also came with a success explains no failure."""
-    from_s, until_s = _period(evidence, failure)
+    from_s, until_s = _operation_period(evidence, failure)
     same = {"resource": failure.resource, "action": failure.action}
     successes = evidence.all(Kind.SUCCEEDED, -inf, from_s, **same)[-1:]
     usual = {
-        line.text for ok in successes for line in words.about(evidence, ok, *_period(evidence, ok))
+        line.text
+        for ok in successes
+        for line in words.complaints_about(evidence, ok, *_operation_period(evidence, ok))
     }
     recovery = evidence.first(Kind.BEGUN, failure.at_s + 0.001, until_s, resource=failure.resource)
-    lines = words.about(evidence, failure, from_s, recovery.at_s if recovery else until_s)
+    lines = words.complaints_about(
+        evidence, failure, from_s, recovery.at_s if recovery else until_s
+    )
     if failure.is_timeout:
-        ends = (e for e in failures(evidence, from_s, until_s, node=failure.node) if e.is_timeout)
+        ends = (
+            other
+            for other in failures(evidence, from_s, until_s, node=failure.node)
+            if other.is_timeout
+        )
         kills_s = [failure.at_s, *(end.at_s for end in ends)]  # the kill itself causes errors
         lines = [line for line in lines if all(abs(line.at_s - s) > 1 for s in kills_s)]
     new = (line for line in lines if line.text not in usual and line.text not in failure.detail)
     return words.most_telling([*new])
 
 
-def _earlier(evidence: Evidence, failure: Fact, *, has_words: bool) -> Fact | None:
+def _failure_before_stop(evidence: Evidence, failure: Fact, *, has_words: bool) -> Fact | None:
     """Return the failure that a failed stop follows from. A stop includes the demotion."""
     same = {"node": failure.node, "resource": failure.resource}
-    from_s = _period(evidence, failure)[0] - LAST_S
+    from_s = _operation_period(evidence, failure)[0] - LAST_S
     for earlier in reversed(failures(evidence, from_s, failure.at_s, **same)):
         is_alike = earlier.is_timeout or not failure.is_timeout
         is_cause = earlier.action == "demote" or (is_alike and not has_words)
-        if failure.action == "stop" != earlier.action and is_cause:
+        if failure.action == "stop" and earlier.action != "stop" and is_cause:
             return earlier
     return None

@@ -13,16 +13,16 @@ from quorate.incident.fencing.causes import why_late
 from quorate.incident.line import Line
 from quorate.incident.messages import Kind
 from quorate.incident.pacemaker.placement import why_down, why_kept
-from quorate.incident.ranking.novel import novel
+from quorate.incident.ranking.novel import rare_lines_before
 from quorate.incident.symptoms import chains
 from quorate.incident.trial.consoles import console_lines
 from quorate.incident.trial.delays import Delay, moved_back, why_detected_late
 from quorate.incident.trial.drbd_causes import early_promotion, early_start
 from quorate.incident.trial.handler_waits import waiting_handler
-from quorate.incident.trial.injected import used_up
+from quorate.incident.trial.injected import lack_of_resources
 from quorate.incident.trial.mistakes import Mistakes, has_name, promise_text
 from quorate.incident.trial.recorded_evidence import RECORD
-from quorate.incident.trial.unmet import Stay, injected
+from quorate.incident.trial.unmet import Stay, settings_that_are_no_cause
 from quorate.incident.trial.usual import unusual_lines, without_usual
 from quorate.judge.measures.spans import running
 from quorate.judge.measures.write_loss import guest_of
@@ -39,7 +39,7 @@ STOPS = (Kind.PLANNED, Kind.FAILED, Kind.NOT_FENCED)
 
 @dataclass(frozen=True)
 class Inquiry:
-    """About the time from a test's beginning to its end."""
+    """The questions that a failed test puts to its evidence, from its beginning to its end."""
 
     record: Record
     evidence: Evidence
@@ -49,8 +49,8 @@ class Inquiry:
     def corrected(self, at: Recovery) -> Recovery:
         """Return the step by Pacemaker's word: a group may be up only in part."""
         resource = self.record.topology.guests[at.guest].resource
-        found = outcomes(self.evidence, self.record.settled_s, self.record.end_s)
-        is_down = any(outcome.is_down and outcome.resource == resource for outcome in found)
+        all_outcomes = outcomes(self.evidence, self.record.settled_s, self.record.end_s)
+        is_down = any(outcome.is_down and outcome.resource == resource for outcome in all_outcomes)
         return replace(at, step="start") if at.step == "answer" and is_down else at
 
     def shows(self, at: Recovery) -> bool:
@@ -62,20 +62,26 @@ class Inquiry:
     def of_outage(self, at: Recovery) -> Chain:
         """Return why a guest never came back."""
         if at.step == "answer":
-            return self.diagnosed(at.guest, at.node) or self._of_answer(at) or self._console(at)
+            return (
+                self.diagnosed(at.guest, at.node)
+                or self._bridge_delay(at)
+                or self._trouble_or_console(at)
+            )
         if at.step == "start" and (last := self._last_words.get(at.node)):
             text = f"Pacemaker on {at.node} ended while that node had the disk of {at.guest}"
             return logged(text, last, start_pacemaker(at.node))
         resource = self.record.topology.guests[at.guest].resource
         period = self.record.settled_s, self.record.end_s
-        cause = why_down(self.evidence, resource, *period, partial(injected, self.record))
+        cause = why_down(
+            self.evidence, resource, *period, partial(settings_that_are_no_cause, self.record)
+        )
         if not cause and at.step == "detection":
             cause = self._mistakes.mistake(
                 "monitor-missing role-not-monitored not-managed", at.guest
             )
         return (
             without_usual(cause, self.evidence)
-            or self._about(at.guest)
+            or self._gravest_chain_about(at.guest)
             or self._mistakes.unfenced()
             or self.diagnosed(at.guest)
             or self._mistakes.preventing(at)
@@ -85,26 +91,27 @@ class Inquiry:
     def overriding(self, broken: Finding, test: Path) -> Chain:
         """Return a cause that accounts for `broken` in whichever step the recovery was."""
         return (
-            self._overfull(broken)
-            or used_up(self.record, broken, self.evidence, test)
-            or self._delayed(broken)
+            self._lack_of_memory(broken)
+            or lack_of_resources(self.record, broken, self.evidence, test)
+            or self._start_delay(broken)
             or waiting_handler(self.record, self.evidence, broken)
         )
 
-    def _overfull(self, broken: Finding) -> Chain:
+    def _lack_of_memory(self, broken: Finding) -> Chain:
         """Return that a node's VMs did not fit into its memory, unless a fault has taken that."""
         record, may_follow = self.record, broken.is_of("unended", "limit", "expected", "I9", "I11")
         if not may_follow or any("memory" in str(fault.form) for fault in record.faults):
             return Chain()
-        for kill in self._mistakes.logs(r"ut of memory: Killed process \d+ \(qemu", "")[:1]:
+        if kills := self._mistakes.logs(r"ut of memory: Killed process \d+ \(qemu", ""):
+            kill = kills[0]
             spans = {name: running(record, name) for name in record.topology.guests}
-            there = [name for name in spans if any(one.node == kill.node for one in spans[name])]
+            there = [name for name in spans if any(span.node == kill.node for span in spans[name])]
             text = f"{kill.node} has too little memory for {', '.join(there)}"
             fix = f"Give {kill.node} more memory, or these VMs less. `quorate check` has the sums."
             return logged(f"{text}, so its OOM killer killed a VM", kill, fix)
         return Chain()
 
-    def _delayed(self, broken: Finding) -> Chain:
+    def _start_delay(self, broken: Finding) -> Chain:
         """Return a start-delay that is as long as a recovery was late, or longer."""
         guest = self.record.topology.guests.get(guest_of(broken.subject))
         is_late = broken.is_of("limit.reads", "limit.writes", "limit.echoes", "limit.phase")
@@ -126,7 +133,7 @@ class Inquiry:
         """Return why a guest did not follow a move or a standby."""
         record, guest = self.record, self.record.topology.guests[stay.guest]
         nodes = [stay.destination] if stay.destination else [*{*guest.nodes} - {stay.node}]
-        period, ours = (record.settled_s, record.end_s), partial(injected, record)
+        period, ours = (record.settled_s, record.end_s), partial(settings_that_are_no_cause, record)
         return why_kept(self.evidence, guest.resource, sorted(nodes) or guest.nodes, period, ours)
 
     def new_before(self, cause: Chain, broken: Finding) -> list[str]:
@@ -137,10 +144,11 @@ class Inquiry:
         stops_s = (fact.at_s for kind in kinds for fact in evidence.all(kind, zero_s))
         broken_s = broken.until_s or broken.from_s or record.end_s
         at_s = cause.begin_s or max(stops_s, default=broken_s)
-        own = [*unusual_lines(record, evidence)]
+        unusual = [*unusual_lines(record, evidence)]
         return [
-            f"{line.at_s - zero_s:+.1f} s {line.node} {line.program}: {words.safe(evidence, line)}"
-            for line in novel(own, (), replace(cause, silent_s=at_s), cause.links)
+            f"{line.at_s - zero_s:+.1f} s {line.node} {line.program}: "
+            f"{words.safe_text(evidence, line)}"
+            for line in rare_lines_before(unusual, (), replace(cause, silent_s=at_s), cause.links)
         ]
 
     def nodes_without_pacemaker(self) -> tuple[str, ...]:
@@ -160,9 +168,9 @@ class Inquiry:
 
     def diagnosed(self, subject: str, node: str | None = None) -> Chain:
         """Return what was found on the nodes about a guest or a node, while the failure lasted."""
-        for one in self.record.of(Diagnosed):
-            if one.cause and one.subject == subject and node in (None, one.node):
-                return configured(one.cause, RECORD, one.fix)
+        for diagnosis in self.record.of(Diagnosed):
+            if diagnosis.cause and diagnosis.subject == subject and node in (None, diagnosis.node):
+                return configured(diagnosis.cause, RECORD, diagnosis.fix)
         return Chain()
 
     def of_delay(self, delay: Delay) -> Chain:
@@ -172,15 +180,18 @@ class Inquiry:
             return why_late(evidence, done, from_s)
         if at.step == "detection":
             timers = why_detected_late(self.record, evidence, self.running, delay.took_s)
-            return timers or self._about(at.guest)
+            return timers or self._gravest_chain_about(at.guest)
         if back := moved_back(self.record, evidence, at.guest):
             return back
-        late = at.step == "answer" and (
-            self._of_answer(at) or early_start(self.record, evidence, at)
-        )
-        is_promotion = at.step == "promotion"
-        refused = early_promotion(self.record, evidence) if is_promotion else Chain()
-        return late or self._about(at.guest) or refused
+        if at.step == "answer":
+            return (
+                self._bridge_delay(at)
+                or early_start(self.record, evidence, at)
+                or self._gravest_chain_about(at.guest)
+            )
+        if at.step == "promotion":
+            return self._gravest_chain_about(at.guest) or early_promotion(self.record, evidence)
+        return self._gravest_chain_about(at.guest)
 
     def of_promise(self, broken: Finding) -> Chain:
         """Return why any other promise was broken."""
@@ -191,11 +202,11 @@ class Inquiry:
         if broken.is_of("I1", "I2", "I3", "I4", "I5", "I9"):
             return Chain()  # nothing that Pacemaker logs as trouble explains these
         if subject in (*topology.nodes, *topology.guests):
-            return self._about(subject)
+            return self._gravest_chain_about(subject)
         text = promise_text(broken)
         named = [name for name in (*topology.guests, *topology.nodes) if has_name(text, {name})]
         return (
-            next(filter(None, map(self._about, named or [""])), Chain())
+            next(filter(None, map(self._gravest_chain_about, named or [""])), Chain())
             or self._mistakes.unfenced()
         )
 
@@ -203,7 +214,7 @@ class Inquiry:
     def _mistakes(self) -> Mistakes:
         return Mistakes(self.record, self.evidence, self.running)
 
-    def _about(self, subject: str) -> Chain:
+    def _gravest_chain_about(self, subject: str) -> Chain:
         """Return the gravest chain that begins with a node, or with what a guest needs."""
         nodes, resources = {subject}, set[str]()
         if guest := self.record.topology.guests.get(subject):
@@ -220,21 +231,29 @@ class Inquiry:
         """What went wrong until each fault was reverted, and until the end; not what it intends."""
         record = self.record
         ends_s = [*filter(None, map(record.lifted_s, record.faults[-1:])), record.end_s]
-        found = (c for end_s in ends_s for c in chains(self.evidence, record.settled_s, end_s))
-        own = (without_usual(chain, self.evidence) for chain in found if not chain.intended)
-        return [chain for chain in own if chain.cause or chain.fix]
+        all_chains = (
+            chain for end_s in ends_s for chain in chains(self.evidence, record.settled_s, end_s)
+        )
+        unintended = (
+            without_usual(chain, self.evidence) for chain in all_chains if not chain.intended
+        )
+        return [chain for chain in unintended if chain.cause or chain.fix]
 
-    def _of_answer(self, at: Recovery) -> Chain:
+    def _bridge_delay(self, at: Recovery) -> Chain:
+        """Return that STP on the bridge of the guest's new node has delayed its answer."""
         waits = [
             line
             for line in self._mistakes.logs("entered listening state", "")
             if line.node == at.node
         ]
         fix = f"Switch STP off on that bridge of {at.node}: it delays each new port."
-        return words.quoted(self.evidence, waits[0], fix) if waits else Chain()
+        return words.quote_as_cause(self.evidence, waits[0], fix) if waits else Chain()
 
-    def _console(self, at: Recovery) -> Chain:
+    def _trouble_or_console(self, at: Recovery) -> Chain:
+        """Return the trouble of a guest that does not answer, or else its console's last line."""
         lines = console_lines(self.record, at.node, at.guest)
-        last = [text.strip() for text in lines if text.strip()][-1:]
-        ending = "".join(f'; its console ends with "{text}"' for text in last)
-        return self._about(at.guest) or not_found(f"the log of {at.guest} itself{ending}")
+        texts = [text.strip() for text in lines if text.strip()]
+        ending = f'; its console ends with "{texts[-1]}"' if texts else ""
+        return self._gravest_chain_about(at.guest) or not_found(
+            f"the log of {at.guest} itself{ending}"
+        )

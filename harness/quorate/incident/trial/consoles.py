@@ -13,21 +13,25 @@ def last_console_lines(record: Record) -> dict[str, list[str]]:
 
     The keys read `web on alpha`. A guest that wrote nothing has its name as key, and no lines.
     """
-    found: dict[str, list[str]] = {}
-    for guest in _silent(record):
+    by_machine: dict[str, list[str]] = {}
+    for guest in _silent_guests(record):
         ends = {
             f"{guest} on {node}": console_lines(record, node, guest)[-LAST_LINES:]
             for node in record.opened.nodes
         }
-        found |= {name: lines for name, lines in ends.items() if lines} or {guest: []}
-    return found
+        by_machine |= {name: lines for name, lines in ends.items() if lines} or {guest: []}
+    return by_machine
 
 
-def _silent(record: Record) -> list[str]:
+def _silent_guests(record: Record) -> list[str]:
+    """Return the guests that never answered, or not at the end."""
     reads = record.of(Read)
-    never = {e.guest for e in reads} - {e.guest for e in reads if e.answered_s is not None}
+    never = {read.guest for read in reads} - {
+        read.guest for read in reads if read.answered_s is not None
+    }
     # A subject is a guest, or one of its services, as `web.redis`.
-    return sorted({name.partition(".")[0] for name in never | {f.subject for f in unended(record)}})
+    subjects = never | {finding.subject for finding in unended(record)}
+    return sorted({subject.partition(".")[0] for subject in subjects})
 
 
 def console_lines(record: Record, node: str | None, guest: str) -> list[str]:

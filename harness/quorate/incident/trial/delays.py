@@ -7,8 +7,8 @@ from quorate.incident.chain import Chain, configured, logged
 from quorate.incident.evidence import Evidence
 from quorate.incident.messages import Fact, Kind
 from quorate.incident.mistakes import mistake
-from quorate.incident.pacemaker.moves import moves, why_moved
-from quorate.incident.pacemaker.settings import described
+from quorate.incident.pacemaker.moves import planned_moves, why_moved
+from quorate.incident.pacemaker.settings import settings_as_cause
 from quorate.incident.spans import SLACK_S
 from quorate.incident.trial.recorded_evidence import RECORD
 from quorate.judge.allowances import allowed_restart_s
@@ -54,8 +54,10 @@ def slow_step(judged: Judgement, record: Record, missed: Finding) -> Delay | Non
     allowed_s = {first: usual_s if first in ("membership", "fenced") else 0.0}
     allowed_s["answer"] = allowed_restart_s(missed)
     beyond_s = {end: length_s - allowed_s.get(end, 0) for end, length_s in lengths_s.items()}
-    own = (str(one.facts.get("phase")) for one in judged.broken if one.subject == guest)
-    late = [end for end in own if end in lengths_s]
+    missed_phases = (
+        str(finding.facts.get("phase")) for finding in judged.broken if finding.subject == guest
+    )
+    late = [end for end in missed_phases if end in lengths_s]
     end = max(late or beyond_s, key=beyond_s.__getitem__)
     if not late and beyond_s[end] < missed.excess_s:
         end = max((end, first), key=lengths_s.__getitem__)
@@ -81,14 +83,16 @@ def why_detected_late(record: Record, evidence: Evidence, loaded: Site, took_s: 
     `loaded` has the values with which Corosync ran.
     """
     lost = evidence.all(Kind.TOKEN_LOST, record.settled_s)
-    if not (found := next(filter(None, (TIMED_OUT.search(one.line.text) for one in lost)), None)):
+    if not (
+        timers := next(filter(None, (TIMED_OUT.search(loss.line.text) for loss in lost)), None)
+    ):
         return Chain()
-    drop_s = sum(map(int, found.groups())) / 1000
+    drop_s = sum(map(int, timers.groups())) / 1000
     device_s = record.topology.timers.qdevice_timeout_s
     vote_s = QNETD_PATIENCE * device_s - drop_s
     if took_s > drop_s + max(vote_s, 0) + 2 * SLACK_S:
         return Chain()
-    text = f"Corosync waits {drop_s:g} s for a silent node (token {found[1]} ms, and consensus)"
+    text = f"Corosync waits {drop_s:g} s for a silent node (token {timers[1]} ms, and consensus)"
     fix = "Write `token: 3000` in `totem` of corosync.conf, and take `consensus` out."
     is_default = drop_s <= DEFAULT_DROP_S
     if vote_s > 0:
@@ -104,7 +108,7 @@ def moved_back(record: Record, evidence: Evidence, guest: str) -> Chain:
     from_s = record.faults[0].at_s if record.faults else record.settled_s
     starts_s = [span.first_s for span in running(record, guest) if span.first_s > from_s]
     victims = {node for fault in record.faults for node in fault.victims}
-    for move in moves(evidence, from_s, min(starts_s, default=record.end_s)):
+    for move in planned_moves(evidence, from_s, min(starts_s, default=record.end_s)):
         is_own = move.resource in record.topology.guests[guest].resources
         if is_own and move.target in victims and move.node not in victims:
             text = f"Pacemaker moved {move.resource} back to {move.target} before {guest} started"
@@ -115,9 +119,9 @@ def moved_back(record: Record, evidence: Evidence, guest: str) -> Chain:
 
 def _preference(record: Record, evidence: Evidence, guest: str, move: Fact) -> Chain:
     """Return the constraint that draws `guest` back, without the scheduler's inputs."""
-    site, own = evidence.inputs.present, record.topology.guests[guest].resource
-    for one in site.cib.find("constraints/rsc_location") if site else ():
-        is_own = (one.get("rsc"), one.get("node")) == (own, move.target)
-        if site and is_own and score(one.get("score")) > 0:
-            return described(site, [one], f"prefers {move.target}")
+    site, resource = evidence.inputs.present, record.topology.guests[guest].resource
+    for constraint in site.cib.find("constraints/rsc_location") if site else ():
+        is_own = (constraint.get("rsc"), constraint.get("node")) == (resource, move.target)
+        if site and is_own and score(constraint.get("score")) > 0:
+            return settings_as_cause(site, [constraint], f"prefers {move.target}")
     return Chain()

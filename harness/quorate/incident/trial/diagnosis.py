@@ -13,7 +13,7 @@ from quorate.incident.trial.cause import Inquiry
 from quorate.incident.trial.delays import Delay, slow_step
 from quorate.incident.trial.injected import beyond_faults, faults_behind
 from quorate.incident.trial.leading import leading_finding
-from quorate.incident.trial.own_vm import inside
+from quorate.incident.trial.own_vm import cause_inside_vm
 from quorate.incident.trial.recorded_evidence import evidence_of
 from quorate.incident.trial.running_state import broken_rules, differences, running_site
 from quorate.incident.trial.unmet import Stay, stays, unmet_of
@@ -140,7 +140,9 @@ def _by_evidence(judged: Judgement, record: Record, test: Path, evidence: Eviden
     inquiry = Inquiry(record, evidence, running_site(test, evidence.inputs.present))
     effect, cause = _effect_and_cause(judged, inquiry, lead, unmet)
     overriding = inquiry.overriding(lead, test)
-    cause = overriding or _without_leading_failback(inside(record, judged, lead, cause), lead)
+    cause = overriding or _without_leading_failback(
+        cause_inside_vm(record, judged, lead, cause), lead
+    )
     faults = faults_behind(record, lead)
     cause = beyond_faults(cause, faults, evidence)
     is_unexplained = not cause and not isinstance(effect, Stay)

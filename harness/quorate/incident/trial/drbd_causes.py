@@ -1,7 +1,6 @@
 """Causes of a failed test that lie in how long DRBD waits for its peer, or for a fencing."""
 
 import re
-from itertools import islice
 
 from quorate.incident.advice import advice_of_rule
 from quorate.incident.chain import Chain, logged
@@ -47,7 +46,7 @@ def untrue_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
     for line in first_lines(record, evidence, "fence-peer helper returned 7", name):
         peers = sorted({*known.nodes} - {line.node})
         until_s = line.at_s + SLACK_S
-        ends = (evidence.all(kind, until_s=until_s, node=p) for kind in GONE for p in peers)
+        ends = (evidence.all(kind, until_s=until_s, node=peer) for kind in GONE for peer in peers)
         if not any(ends):
             text = (
                 f"DRBD's fence-peer handler on {line.node} reported {named(peers)} as fenced, "
@@ -77,14 +76,12 @@ def writes_wait_for_fencing(
 
 def early_promotion(record: Record, evidence: Evidence) -> Chain:
     """Return that DRBD refused a promotion, and took the next try."""
-    refused, took = (
-        first_lines(record, evidence, "Refusing to be Primary", ""),
-        first_lines(record, evidence, "-> Primary", ""),
-    )
+    refused = first_lines(record, evidence, "Refusing to be Primary", "")
+    took = first_lines(record, evidence, "-> Primary", "")
     timers = record.topology.timers
     if not (refused and took and timers.late_disconnect_s):
         return Chain()
-    if not all(one.is_fenced for one in storage_of(record.topology).retries(record)):
+    if not all(retry.is_fenced for retry in storage_of(record.topology).retries(record)):
         return logged(UNFENCED, refused[0], WAIT_FOR_FENCING)
     text = (
         "Pacemaker promoted a replica before DRBD had missed its peer. DRBD needs up to "
@@ -97,15 +94,13 @@ def early_start(record: Record, evidence: Evidence, at: Recovery) -> Chain:
     """Return that a VM booted while DRBD waited for its dead peer, as two primaries allow."""
     topology = record.topology
     guest, timers = topology.guests[at.guest], topology.timers
-    starts_s = [one.first_s for one in running(record, at.guest) if one.node == at.node]
-    lost, closed = (
-        [
-            line
-            for line in first_lines(record, evidence, text, f"drbd {guest.volume}: ")
-            if line.node == at.node
-        ]
-        for text in ("-> NetworkFailure", "Connection closed")
-    )
+    starts_s = [span.first_s for span in running(record, at.guest) if span.node == at.node]
+
+    def drbd_lines(pattern: str) -> list[Line]:
+        lines = first_lines(record, evidence, pattern, f"drbd {guest.volume}: ")
+        return [line for line in lines if line.node == at.node]
+
+    lost, closed = drbd_lines("-> NetworkFailure"), drbd_lines("Connection closed")
     if not (starts_s and lost and closed and timers.late_disconnect_s):
         return Chain()
     text = (
@@ -114,15 +109,17 @@ def early_start(record: Record, evidence: Evidence, at: Recovery) -> Chain:
         f"{closed[0].at_s - max(starts_s):.0f} s after that start"
     )
     is_early = record.settled_s < max(starts_s) < lost[0].at_s
-    return (
-        logged(text, closed[0], fix_of(evidence, "lost-peer-noticed-late")) if is_early else Chain()
-    )
+    if not is_early:
+        return Chain()
+    return logged(text, closed[0], fix_of(evidence, "lost-peer-noticed-late"))
 
 
 def first_lines(record: Record, evidence: Evidence, pattern: str, name: str) -> list[Line]:
     """Return the first line of each node's log that has a pattern and a name."""
-    found = (
-        (e for e in evidence.lines(node) if name in e.text and re.search(pattern, e.text))
-        for node in record.topology.nodes
-    )
-    return [line for lines in found for line in islice(lines, 1)]
+    firsts = []
+    for node in record.topology.nodes:
+        for line in evidence.lines(node):
+            if name in line.text and re.search(pattern, line.text):
+                firsts.append(line)
+                break
+    return firsts

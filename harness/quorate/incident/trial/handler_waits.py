@@ -27,11 +27,11 @@ def waiting_handler(record: Record, evidence: Evidence, broken: Finding) -> Chai
         return Chain()
     until_s = broken.until_s if broken.is_of("limit") else None
     period = (broken.from_s or record.settled_s) - SLACK_S, until_s or record.observed_until_s
-    for call, end in _waits(evidence, guest.volume, *period):
+    for call, end in _handler_calls(evidence, guest.volume, *period):
         end_s = end.at_s if end else record.observed_until_s
         asked = evidence.all(Kind.FENCE_ASKED, record.settled_s, end_s)
         done = evidence.all(Kind.FENCED, record.settled_s, end_s)
-        fenced = next((one for one in done if one.node != call.node), None)
+        fenced = next((fencing for fencing in done if fencing.node != call.node), None)
         waited_s = end_s - max(call.at_s, fenced.at_s if fenced else -inf)
         handler = f"DRBD's fence-peer handler of {call.resource} on {call.node}"
         how = (
@@ -47,15 +47,15 @@ def waiting_handler(record: Record, evidence: Evidence, broken: Finding) -> Chai
     return Chain()
 
 
-def _waits(
+def _handler_calls(
     evidence: Evidence, volume: str, from_s: float, until_s: float
 ) -> Iterator[tuple[Fact, Fact | None]]:
     """Yield each call of a handler with its end. DRBD repeats that of a promotion: they are one."""
     calls = evidence.all(Kind.HANDLER, from_s, until_s, resource=volume)
     for node in dict.fromkeys(call.node for call in calls):
-        own = [call for call in calls if call.node == node]
-        first = own[0]
-        for call, following in zip(own, [*own[1:], None], strict=True):
+        calls_of_node = [call for call in calls if call.node == node]
+        first = calls_of_node[0]
+        for call, following in zip(calls_of_node, [*calls_of_node[1:], None], strict=True):
             end = evidence.first(Kind.HANDLED, call.at_s, node=node, resource=volume)
             if following and end and following.at_s - end.at_s < SLACK_S:
                 continue
@@ -72,9 +72,9 @@ def _why_unnoticed(evidence: Evidence, fenced: Fact, until_s: float) -> Chain:
     if site and any(replication.misreads_cib(site, link) for link in links):
         return mistake(evidence, site, "handler-misreads-cib")
     back = evidence.first(Kind.JOINED, fenced.at_s, until_s, node=fenced.node)
-    own = evidence.lines(fenced.node, fenced.at_s - NOTICE_S, until_s)
-    said = [line.text for line in own if line.program == "pacemakerd"]
-    if not back or (said and not re.search("Shutdown complete|staying down", said[-1])):
+    lines = evidence.lines(fenced.node, fenced.at_s - NOTICE_S, until_s)
+    texts = [line.text for line in lines if line.program == "pacemakerd"]
+    if not back or (texts and not re.search("Shutdown complete|staying down", texts[-1])):
         return Chain()
     outdated = mistake(evidence, site, "wrapper-outdated")
     if not outdated and site and any(installed_wrappers.copies(site, link) for link in links):

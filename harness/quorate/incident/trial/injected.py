@@ -52,8 +52,10 @@ SEARCHES = {
 
 def faults_behind(record: Record, broken: Finding) -> list[FaultInjecting]:
     """Return the faults that were in place when a promise was broken, or else the last before."""
-    before = [one for one in record.faults if one.at_s <= (broken.until_s or inf)]
-    in_place = [one for one in before if (record.lifted_s(one) or inf) >= (broken.from_s or 0)]
+    before = [fault for fault in record.faults if fault.at_s <= (broken.until_s or inf)]
+    in_place = [
+        fault for fault in before if (record.lifted_s(fault) or inf) >= (broken.from_s or 0)
+    ]
     return in_place or before[-1:]
 
 
@@ -100,7 +102,7 @@ def _without_search_for(fault: FaultInjecting, cause: Chain) -> Chain:
     return cause
 
 
-def used_up(record: Record, broken: Finding, evidence: Evidence, test: Path) -> Chain:
+def lack_of_resources(record: Record, broken: Finding, evidence: Evidence, test: Path) -> Chain:
     """Return what gave up on a node whose CPUs or memory the test has taken."""
     loads = [*filter(is_load, faults_behind(record, broken))]
     is_other_alarm = broken.is_of("I9") and broken.facts.get("alarm") not in ALARMS
@@ -109,20 +111,21 @@ def used_up(record: Record, broken: Finding, evidence: Evidence, test: Path) -> 
     fault, node = loads[-1], loads[-1].victims[0]
     file = test / f"{node}-protection.txt"
     settings = file.read_text(errors="replace") if file.is_file() else ""
-    late = _timed_out(evidence, node, fault.at_s)
+    late = _first_timeout(evidence, node, fault.at_s)
     if not late and hangs(record, node):
         late = configured(f"{node} hung, and was not fenced", RECORD)
     if not late and not broken.is_of("limit", "unended"):
         return Chain()
     match fault.form.get("resource"):
         case "processors":
-            return late.because(_of_cpu(node, settings) if late else _of_slow_vms(node))
+            return late.because(_lack_of_cpu(node, settings) if late else _vms_slowed_by_load(node))
         case "memory" if not _others_killed(evidence, node, fault.at_s):
-            return late.because(_of_memory(node, settings))
+            return late.because(_lack_of_memory(node, settings))
     return Chain()
 
 
-def _timed_out(evidence: Evidence, node: str, from_s: float) -> Chain:
+def _first_timeout(evidence: Evidence, node: str, from_s: float) -> Chain:
+    """Return the first operation on `node` that timed out since `from_s`."""
     for failed in evidence.all(Kind.FAILED, from_s, node=node):
         if re.search("(?i)timed out", failed.line.text):
             text = f"the {failed.action} of {failed.resource} on {node} timed out"
@@ -131,11 +134,13 @@ def _timed_out(evidence: Evidence, node: str, from_s: float) -> Chain:
 
 
 def _others_killed(evidence: Evidence, node: str, from_s: float) -> bool:
+    """Return whether the OOM killer of `node` has killed more than the test's own load."""
     kill = re.compile(r"Killed process \d+ \((?!stress-ng)")
     return any(kill.search(line.text) for line in evidence.lines(node, from_s))
 
 
-def _of_cpu(node: str, settings: str) -> Chain:
+def _lack_of_cpu(node: str, settings: str) -> Chain:
+    """Return why Pacemaker on `node` got too little CPU, by its `settings`."""
     if weight := re.search(r"(?m)^CPUWeight=\d{1,5}$", settings):
         text = f"Pacemaker got too little CPU there, despite {weight[0]}"
         return configured(text, RECORD, LIMIT.format(node=node, key="CPUQuota"))
@@ -144,12 +149,13 @@ def _of_cpu(node: str, settings: str) -> Chain:
     return configured(f"Pacemaker {lack} there", RECORD, fix)
 
 
-def _of_slow_vms(node: str) -> Chain:
+def _vms_slowed_by_load(node: str) -> Chain:
     fix = f"Let VMs come before services: on each node, type `{VMS_FIRST}`, or a lower weight."
     return configured(f"the VMs and their storage shared the CPUs of {node} with it", RECORD, fix)
 
 
-def _of_memory(node: str, settings: str) -> Chain:
+def _lack_of_memory(node: str, settings: str) -> Chain:
+    """Return why `node` hung without memory, by its `settings`."""
     text, ttl = f"{node} had no free memory", re.search(r"min_ttl_ms:(\d+)", settings)
     if ttl and int(ttl[1]):
         text += f", and min_ttl_ms {ttl[1]} did not protect its programs"

@@ -20,14 +20,14 @@ def started_by_libvirt(broken: Finding) -> Chain:
     if not broken.is_of("I9.line"):
         return Chain()
     text = str(broken.facts.get("text"))
-    if found := AUTOSTART.search(text):
-        command = shlex.join(["virsh", "autostart", "--disable", found[1]])
+    if match := AUTOSTART.search(text):
+        command = shlex.join(["virsh", "autostart", "--disable", match[1]])
         fix = advice_of_rule("guest-autostarts", f"On each node, type `{command}`.")
-        return configured(f"libvirt starts {found[1]} when its node boots (autostart)", RECORD, fix)
-    if found := SAVED.search(text):
+        return configured(f"libvirt starts {match[1]} when its node boots (autostart)", RECORD, fix)
+    if match := SAVED.search(text):
         remedy = "On each node, type `systemctl disable libvirt-guests`."
         fix = advice_of_rule("service-competes", remedy)
-        return configured(f"{found[1]} was saved at the shutdown of its node", RECORD, fix)
+        return configured(f"{match[1]} was saved at the shutdown of its node", RECORD, fix)
     return Chain()
 
 

@@ -75,11 +75,11 @@ class Mistakes:
         """Yield the findings of `check` whose consequence the record shows, for this subject."""
         if broken.is_of("I1", "I2", "I3"):
             yield self.unfenced()
-            yield self._untrue()
+            yield self._untrue_fencing()
         yield started_by_libvirt(broken)
         yield self._fenced_by_minority(broken)
         if broken.is_of("expected"):
-            yield from self._in_promise(broken)
+            yield from self._mistakes_behind_expectation(broken)
         yield self._dropped_in_short_freeze(broken)
         yield self._replica_without_disk(broken)
         if broken.is_of("I4"):
@@ -100,15 +100,24 @@ class Mistakes:
             rules = "order-missing order-after-start colocation-missing dependency-optional"
             yield self.mistake(rules, subject)
         if subject in self.record.topology.guests:
-            yield from self._in_guest(broken, subject)
+            yield from self._mistakes_of_guest(broken, subject)
 
-    def _in_promise(self, broken: Finding) -> Iterator[Chain]:
+    def _mistakes_behind_expectation(self, broken: Finding) -> Iterator[Chain]:
         """Yield the mistakes that break a test's own promise about the cluster, or a guest."""
         record = self.record
         if _was_unmanaged_from_the_start(record):
             yield self.mistake("not-managed")
-        hit = {node for f in record.faults if f.form.get("kind") == LOST_PING for node in f.victims}
-        needy = {f.form.get("guest") for f in record.faults if f.form.get("kind") == "memory_need"}
+        hit = {
+            node
+            for fault in record.faults
+            if fault.form.get("kind") == LOST_PING
+            for node in fault.victims
+        }
+        needy = {
+            fault.form.get("guest")
+            for fault in record.faults
+            if fault.form.get("kind") == "memory_need"
+        }
         for name, guest in record.topology.guests.items():
             if not has_name(promise_text(broken), {name}):
                 continue
@@ -123,7 +132,8 @@ class Mistakes:
                 yield destroyed_by_agent(record, self.evidence, name)
             yield failed_handler(record, self.evidence, name)
 
-    def _in_guest(self, broken: Finding, subject: str) -> Iterator[Chain]:
+    def _mistakes_of_guest(self, broken: Finding, subject: str) -> Iterator[Chain]:
+        """Yield the mistakes that break the promise `broken` about the guest `subject`."""
         evidence, record = self.evidence, self.record
         off = {fact.node for fact in evidence.all(Kind.OFF)}
         guest = record.topology.guests[subject]
@@ -202,7 +212,7 @@ class Mistakes:
                     return cause and logged(text, failed.line).because(cause)
         return Chain()
 
-    def _untrue(self) -> Chain:
+    def _untrue_fencing(self) -> Chain:
         """Return a fencing that was confirmed, though its target never lost power."""
         for done in self.evidence.all(Kind.FENCED):
             goes_on = self.evidence.lines(done.node, done.at_s + SLACK_S)
@@ -222,14 +232,17 @@ class Mistakes:
         """Return an error of `check` that prevents the step at which a recovery has stopped."""
         site, reasons = self.evidence.inputs.present, {*PREVENTS.get(at.step, "").split()}
         rules = (rule for rule in RULES.values() if reasons & {*rule.explains})
-        errors = (r.name for r in rules if site and r.on(site).severity == "error")
+        errors = (rule.name for rule in rules if site and rule.on(site).severity == "error")
         return self.mistake(" ".join(name for name in errors if name != "wrapper-outdated"))
 
     def _panic(self, node: str, guest: str) -> Chain:
-        own = console_lines(self.record, node, guest)
-        for found in filter(None, (re.search("Kernel panic - not syncing: (.*)", t) for t in own)):
+        """Return the panic of the kernel of `guest` on `node`, if its console shows one."""
+        console = console_lines(self.record, node, guest)
+        for panic in filter(
+            None, (re.search("Kernel panic - not syncing: (.*)", text) for text in console)
+        ):
             fix = f"Read the lines before it in console-{node}-{guest}.log."
-            return configured(f'the kernel of {guest} panicked: "{found[1]}"', RECORD, fix)
+            return configured(f'the kernel of {guest} panicked: "{panic[1]}"', RECORD, fix)
         return Chain()
 
 

@@ -28,16 +28,16 @@ SLOW_STOP_S = 60
 """A VM that still runs so long after its power button has not obeyed it."""
 
 
-def inside(record: Record, judged: Judgement, lead: Finding, outside: Chain) -> Chain:
-    """Return the cause, given the one that the cluster's own evidence shows."""
+def cause_inside_vm(record: Record, judged: Judgement, lead: Finding, outside: Chain) -> Chain:
+    """Return the cause of `lead`: one inside a VM, or else `outside`, that of the cluster."""
     if lead.is_of("I5"):
-        return outside or _unsynced(record, judged, guest_of(lead.subject)) or outside
+        return outside or _missing_sync(record, judged, guest_of(lead.subject)) or outside
     vm = next((guest for guest in record.topology.guests.values() if guest.image), None)
     if vm is None or not (lead.is_of("expected") or guest_of(lead.subject) == vm.name):
         return outside
     if not lead.is_of("expected", "unended", "limit"):
         return outside
-    if waited_s := _unheeded_s(record, vm.name, vm.domain):
+    if waited_s := _ignored_shutdown_s(record, vm.name, vm.domain):
         text = f"{vm} did not shut down within {waited_s:.0f} s after its ACPI power button"
         return configured(text, RECORD, BUTTON.format(vm))
     if lead.is_of("limit.reads", "limit.writes") and allowed_restart_s(lead) == vm.restart_s > 0:
@@ -46,17 +46,17 @@ def inside(record: Record, judged: Judgement, lead: Finding, outside: Chain) -> 
         if took_s - vm.restart_s >= lead.excess_s > 0:
             text = f"{vm} took {took_s:.0f} s to stop and boot, and `restart_s` is {vm.restart_s}"
             return outside or configured(text, RECORD, RAISE.format(vm))
-    for seen in (one for one in record.of(Diagnosed) if one.subject == vm.name):
+    for seen in (diagnosis for diagnosis in record.of(Diagnosed) if diagnosis.subject == vm.name):
         text = seen.cause or f"{vm} runs on {seen.node}, but its service does not answer"
         return configured(text, RECORD, seen.fix) if seen.cause or not outside else outside
     return outside
 
 
-def _unsynced(record: Record, judged: Judgement, guest: str) -> Chain:
+def _missing_sync(record: Record, judged: Judgement, guest: str) -> Chain:
     """Return that a server does not sync: the user's own, or one whose neighbours lost nothing."""
-    stores = {name: of for name, of in judged.losses.items() if isinstance(of, Losses)}
-    losers = [name for name, of in stores.items() if of.lost]
-    whole = [name for name, of in stores.items() if guest_of(name) == guest and not of.lost]
+    stores = {name: losses for name, losses in judged.losses.items() if isinstance(losses, Losses)}
+    losers = [name for name, losses in stores.items() if losses.lost]
+    whole = [name for name, losses in stores.items() if guest_of(name) == guest and not losses.lost]
     if {*map(guest_of, losers)} != {guest}:
         return Chain()
     if (vm := record.topology.guests[guest]).image:
@@ -70,19 +70,32 @@ def _lost_its_last(record: Record, store: str, losses: Losses) -> bool:
     """Return whether a store lacks the last write that it had confirmed before a fault."""
     writes = writes_to(record, store)
     for fault in record.faults:
-        confirmed = [w.number for w in writes if (w.acknowledged_s or inf) < fault.at_s]
+        confirmed = [write.number for write in writes if (write.acknowledged_s or inf) < fault.at_s]
         if confirmed and confirmed[-1] in losses.lost:
             return True
     return False
 
 
-def _unheeded_s(record: Record, guest: str, domain: str) -> float:
+def _ignored_shutdown_s(record: Record, guest: str, domain: str) -> float:
     """Return for how long Pacemaker waited in vain for a shutdown, or 0."""
     for asked in (line for line in record.of(JournalLine) if ASKED.format(domain) in line.text):
-        own = (e for e in record.of(DomainChange) if (e.guest, e.node) == (guest, asked.node))
-        end = next((e for e in own if e.at_s > asked.at_s and e.detail.startswith("Stopped")), None)
+        changes = (
+            change
+            for change in record.of(DomainChange)
+            if (change.guest, change.node) == (guest, asked.node)
+        )
+        end = next(
+            (
+                change
+                for change in changes
+                if change.at_s > asked.at_s and change.detail.startswith("Stopped")
+            ),
+            None,
+        )
         waited_s = (end.at_s if end else record.observed_until_s) - asked.at_s
         is_hit = any(asked.node in fault.may_be_fenced for fault in record.faults)
-        if end.detail == "Stopped Destroyed" if end else waited_s > SLOW_STOP_S and not is_hit:
+        was_destroyed = end and end.detail == "Stopped Destroyed"
+        still_runs = not end and waited_s > SLOW_STOP_S and not is_hit
+        if was_destroyed or still_runs:
             return waited_s
     return 0

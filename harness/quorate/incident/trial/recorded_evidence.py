@@ -25,7 +25,7 @@ OF_KERNEL = re.compile(r"\[ *\d+\.\d+\] (.*)")
 
 
 def evidence_of(record: Record, test: Path, schedule: Scheduler | None) -> Evidence:
-    """Return it on the clock of the record."""
+    """Return the evidence in `record` and in the folder `test`, on the clock of the record."""
     saved = {file.name: file for file in test.glob("*-pe-*.xml") if INPUT.search(file.name)}
     return Evidence(_lines(record), Inputs(_configuration(test), saved, schedule), _faults(record))
 
@@ -36,15 +36,20 @@ def with_real_paths(fix: str) -> str:
 
 
 def _lines(record: Record) -> Iterator[Line]:
+    """Yield the lines of the nodes' journals, and those of their kernels on the consoles."""
     for entry in record.of(JournalLine):
         level, text = message(entry.who, entry.text, min(entry.priority, NOTICE))
         yield Line(entry.at_s, entry.node, entry.who, level, text, RECORD)
     for shown in record.of(ConsoleLine):  # a panic reaches no journal
-        if shown.machine in record.topology.nodes and (found := OF_KERNEL.search(shown.text)):
-            yield Line(shown.at_s, shown.machine, "kernel", NOTICE, found[1], RECORD)
+        if shown.machine in record.topology.nodes and (
+            message_of_kernel := OF_KERNEL.search(shown.text)
+        ):
+            yield Line(shown.at_s, shown.machine, "kernel", NOTICE, message_of_kernel[1], RECORD)
 
 
 def _faults(record: Record) -> Iterator[Fact]:
+    """Yield each fault for which a node may leave, and each loss of power, as facts."""
+
     def fact(kind: Kind, at_s: float, node: str, text: str = "") -> Fact:
         return Fact(kind, Line(at_s, node, "quorate", NOTICE, text, RECORD), node, detail=text)
 
@@ -57,11 +62,22 @@ def _faults(record: Record) -> Iterator[Fact]:
         yield from (fact(Kind.OFF, from_s, node) for from_s, _ in off(record, node))
 
 
+def _cib_of_quorate_node(test: Path) -> Path | None:
+    """Return the first CIB in the folder `test` that has the quorum, or else the first one."""
+    without_quorum = []
+    for file in sorted(test.glob("*-cib.txt")):
+        if head := re.match(rb"<cib [^>]*", file.read_bytes()):
+            if re.search(rb'quorum="(1|true)', head[0]):
+                return file
+            without_quorum.append(file)
+    return without_quorum[0] if without_quorum else None
+
+
 def _configuration(test: Path) -> Files:
     """Return the files at the end of the test, with the CIB of a node that has the quorum."""
-    heads = {file: re.match(rb"<cib [^>]*", file.read_bytes()) for file in test.glob("*-cib.txt")}
-    cibs = sorted((not re.search(rb'quorum="(1|true)', h[0]), f) for f, h in heads.items() if h)
-    paths = [*(file for _, file in cibs[:1]), *sorted(test.glob("domain-*.xml"))]
+    cib = _cib_of_quorate_node(test)
+    paths = [cib] if cib else []
+    paths += sorted(test.glob("domain-*.xml"))
     for kind in ("drbd", "corosync"):
         paths += sorted(test.glob(f"*-{kind}-conf.txt"), key=lambda file: file.stat().st_size)[-1:]
     files = Files(test.name, states=[*votes(test)])

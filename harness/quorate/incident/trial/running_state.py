@@ -36,8 +36,10 @@ DIFFERENCES = (votes_not_of_nodes, corosync_not_reloaded, drbd_not_adjusted)
 def votes(test: Path) -> Iterator[Source]:
     """Yield what Corosync counted on each node."""
     for file in sorted(test.glob("*-status.txt")):
-        if found := VOTES.search(file.read_text(errors="replace")):
-            yield Source(f"{file.name.removesuffix('-status.txt')}/status.txt", "status", found[0])
+        if section := VOTES.search(file.read_text(errors="replace")):
+            yield Source(
+                f"{file.name.removesuffix('-status.txt')}/status.txt", "status", section[0]
+            )
 
 
 def running_site(test: Path, present: Site | None) -> Site:
@@ -60,14 +62,19 @@ def differences(site: Site) -> Iterator[tuple[str, str]]:
 
 def broken_rules(present: Site | None) -> list[str]:
     """Return the errors and warnings of the configuration, without what a failure has left."""
-    given = present.files.sources if present else []
-    sources = [replace(source, text=STATE.sub("", source.text)) for source in given]
+    files = present.files.sources if present else []
+    sources = [replace(source, text=STATE.sub("", source.text)) for source in files]
     try:
-        found = check(Files("", sources), forecast=False).of("error", "warning")
+        findings = check(Files("", sources), forecast=False).of("error", "warning")
     except InputError:  # a comment that switches a rule off is wrong; `check` says so
         return []
-    return [each.rule.name for each in found if not (each.rule.is_unread or _is_effect(each.rule))]
+    return [
+        finding.rule.name
+        for finding in findings
+        if not (finding.rule.is_unread or _is_effect(finding.rule))
+    ]
 
 
 def _is_effect(rule: Rule) -> bool:
+    """Return whether a failed test itself can make `rule` broken."""
     return rule.about == "forecast" or rule.name == node_in_standby.name

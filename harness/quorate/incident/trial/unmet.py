@@ -34,16 +34,16 @@ def unmet_of(record: Record | None, finding: Finding) -> Unmet | None:
     for failure in record.of(Failure) if record else ():
         if failure.reason == reason and failure.unmet:
             return failure.unmet
-    if not (found := IN_WORDS.match(reason)):
+    if not (match := IN_WORDS.match(reason)):
         return None
-    waited_s = float(found["seconds"]) if found["seconds"] else None
-    missing = (found["missing"],) if found["missing"] else ()
-    return Unmet(found["sentence"], missing, waited_s, found["why"] or "")
+    waited_s = float(match["seconds"]) if match["seconds"] else None
+    missing = (match["missing"],) if match["missing"] else ()
+    return Unmet(match["sentence"], missing, waited_s, match["why"] or "")
 
 
 def stays(record: Record) -> Iterator[Stay]:
     """Yield each guest that has not followed a move or a standby by the end of the test."""
-    hosts = {one.name: one.nodes for one in last_view(record).resources}
+    hosts = {resource.name: resource.nodes for resource in last_view(record).resources}
     for fault in _in_place(record):
         kind, moved = fault.form.get("kind"), fault.form.get("guest")
         for name, guest in record.topology.guests.items():
@@ -52,21 +52,29 @@ def stays(record: Record) -> Iterator[Stay]:
                 yield Stay(name, fault.victims[0], str(fault.form.get("destination", "")))
 
 
-def injected(record: Record, site: Site) -> list[Element]:
+def settings_that_are_no_cause(record: Record, site: Site) -> list[Element]:
     """Return the settings that are no cause: those of the faults, and an arbitrator's standby."""
     data_nodes = {node.name for node in record.topology.data_nodes}
-    found = _standby_settings(site, {*record.topology.nodes} - data_nodes)
+    settings = _standby_settings(site, {*record.topology.nodes} - data_nodes)
     for fault in record.faults:
         match fault.form.get("kind"):
             case "standby":
-                found += _standby_settings(site, fault.victims)
+                settings += _standby_settings(site, fault.victims)
             case "move":
                 ours = site.cib.find("constraints/rsc_location[@score='INFINITY']")
-                ours = [e for e in ours if e.get("node") == fault.form.get("destination")]
-                found += (e for e in ours if e.get("id", "").startswith("cli-prefer-"))
+                ours = [
+                    constraint
+                    for constraint in ours
+                    if constraint.get("node") == fault.form.get("destination")
+                ]
+                settings += (
+                    constraint
+                    for constraint in ours
+                    if constraint.get("id", "").startswith("cli-prefer-")
+                )
             case "maintenance":
-                found += site.cib.find("crm_config/*/nvpair[@name='maintenance-mode']")
-    return found
+                settings += site.cib.find("crm_config/*/nvpair[@name='maintenance-mode']")
+    return settings
 
 
 def _standby_settings(site: Site, nodes: Collection[str]) -> list[Element]:

@@ -7,7 +7,7 @@ from quorate.incident.chain import Chain, Link
 from quorate.incident.evidence import Evidence
 from quorate.incident.line import Line
 from quorate.incident.messages import Kind
-from quorate.incident.ranking.weights import is_notable, of_boot
+from quorate.incident.ranking.weights import boot_chatter_test, is_notable
 from quorate.record.timeline import Record
 
 OF_HARNESS = ("quorate", "sshd", "sudo", "systemd-logind")
@@ -41,7 +41,7 @@ def unusual_lines(record: Record, evidence: Evidence) -> Iterator[Line]:
     has_lost = bool(evidence.all(Kind.FAULT))
     for node in record.topology.nodes:
         lines, boot = evidence.lines(node), evidence.first(Kind.BOOTED, record.settled_s, node=node)
-        is_early = of_boot(lines)
+        is_early = boot_chatter_test(lines)
         for line in lines:
             is_later = boot and line.at_s >= boot.at_s
             is_of_boot = is_early(line) or (is_later and not is_notable(line))

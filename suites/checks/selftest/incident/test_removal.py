@@ -5,7 +5,7 @@ import subprocess
 
 import pytest
 from lxml import etree
-from quorate.incident.pacemaker.settings import described
+from quorate.incident.pacemaker.settings import settings_as_cause
 from quorate.site.twin.reading import read_back
 
 HERE = os.uname().nodename
@@ -30,7 +30,9 @@ PAIRS = etree.fromstring(CIB).xpath("//nvpair/@id")
 @pytest.mark.parametrize("pair", PAIRS)
 def test_the_pasted_command_removes_the_setting(tmp_path, pair):
     site = read_back({"cib.xml": CIB})
-    fix = described(site, site.cib.root.findall(f".//nvpair[@id='{pair}']"), "forbids it").fix
+    fix = settings_as_cause(
+        site, site.cib.root.findall(f".//nvpair[@id='{pair}']"), "forbids it"
+    ).fix
     (file := tmp_path / "cib.xml").write_text(CIB)
     env = os.environ | {"CIB_file": str(file)}
     subprocess.run(["sh", "-c", fix.split("`")[1]], env=env, check=True)

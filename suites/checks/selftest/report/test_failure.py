@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from lxml import html
 from quorate.errors import Unmet
-from quorate.incident.trial.unmet import injected
+from quorate.incident.trial.unmet import settings_that_are_no_cause
 from quorate.judge.judgement import Verdict
 from quorate.judge.recovery import is_dead_end, recovery
 from quorate.judge.verdict import judge
@@ -279,7 +279,9 @@ def test_the_standby_of_an_arbitrator_is_no_cause(tmp_path):
     cib = f"<cib><configuration><nodes>{nodes}</nodes><resources/></configuration></cib>"
     (tmp_path / "cib.xml").write_text(cib)
     site = Site(find(tmp_path / "cib.xml"))
-    assert [pair.get("id") for pair in injected(honest(), site)] == ["arbiter-rests"]
+    assert [pair.get("id") for pair in settings_that_are_no_cause(honest(), site)] == [
+        "arbiter-rests"
+    ]
 
 
 def test_what_the_nodes_have_shown_is_the_cause(tmp_path):
