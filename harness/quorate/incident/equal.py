@@ -21,7 +21,7 @@ def likeness(incident: Incident) -> tuple[object, ...]:
     return (*links, frozenset(fates))
 
 
-def grouped(incidents: Iterable[Incident]) -> list[list[Incident]]:
+def group_equal_incidents(incidents: Iterable[Incident]) -> list[list[Incident]]:
     """Return equal `incidents` together, in the order of the first of each group."""
     groups: dict[tuple[object, ...], list[Incident]] = {}
     for incident in incidents:

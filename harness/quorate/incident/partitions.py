@@ -21,10 +21,10 @@ def drop_minority_decisions(facts: list[Fact]) -> list[Fact]:
     """
     void = {*_plans_before_fencing(facts), *_plans_without_quorum(facts)}
     views = {*_losses_seen_by_outcasts(facts)}
-    kept = (fact for fact in facts if fact.kind not in DECISIONS or fact not in void)
+    valid_facts = (fact for fact in facts if fact.kind not in DECISIONS or fact not in void)
     return [
         fact._replace(kind=Kind.OUT_OF_SIGHT) if fact.kind is Kind.LOST and fact in views else fact
-        for fact in kept
+        for fact in valid_facts
     ]
 
 

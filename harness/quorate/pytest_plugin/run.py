@@ -34,7 +34,7 @@ from quorate.report.allure import complete
 from quorate.report.ending import brief, leading, new_lines
 from quorate.report.overview import Overview
 from quorate.report.page import write_page
-from quorate.report.verdicts import describe, spread, table
+from quorate.report.verdicts import describe, repeat_statistics, table
 from quorate.risks.file import read_risks
 from quorate.runs.junit import correct, durations, summary
 from quorate.runs.recount import recount
@@ -215,7 +215,7 @@ def pytest_terminal_summary(
     if settings(config).repeat > 1:
         for name, repeats in repeated(judged).items():
             reporter.console.print(f"\n{name}", markup=False, soft_wrap=True)
-            reporter.console.print(table(spread(repeats)))
+            reporter.console.print(table(repeat_statistics(repeats)))
 
 
 def _unused_risks(config: pytest.Config, judged: dict[str, Judgement]) -> list[str]:

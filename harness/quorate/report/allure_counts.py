@@ -57,8 +57,10 @@ def recount(folder: Path, run: str, counts: Counts) -> None:
 
 def _as_step(result: dict[str, Any]) -> dict[str, Any]:
     """Return the `result` of a confirmation as a step of its test."""
-    kept = ("status", "statusDetails", "steps", "attachments", "start", "stop")
-    return {"name": "Run again, to confirm"} | {key: result[key] for key in kept if key in result}
+    step_keys = ("status", "statusDetails", "steps", "attachments", "start", "stop")
+    return {"name": "Run again, to confirm"} | {
+        key: result[key] for key in step_keys if key in result
+    }
 
 
 def _new_result(test: str) -> dict[str, Any]:

@@ -5,7 +5,7 @@ from datetime import UTC, datetime, timedelta, timezone
 from quorate.incident.account import Account
 from quorate.incident.chain import Chain
 from quorate.incident.course import Outcome, Step
-from quorate.incident.equal import grouped
+from quorate.incident.equal import group_equal_incidents
 from quorate.incident.explain import Explanation
 from quorate.incident.line import Line
 from quorate.incident.read.formats import LONGEST
@@ -65,7 +65,7 @@ def explanation_data(explanation: Explanation) -> dict[str, object]:
 
     groups = {
         id(incident): number
-        for number, group in enumerate(grouped(explanation.incidents), 1)
+        for number, group in enumerate(group_equal_incidents(explanation.incidents), 1)
         for incident in group
     }
     incidents = [

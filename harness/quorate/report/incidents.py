@@ -9,7 +9,7 @@ from time import gmtime
 
 from quorate.incident.chain import Chain, Link
 from quorate.incident.course import Outcome, Step
-from quorate.incident.equal import grouped
+from quorate.incident.equal import group_equal_incidents
 from quorate.incident.explain import MOST_SHOWN, Explanation
 from quorate.incident.incidents import Incident
 from quorate.incident.line import Line
@@ -146,7 +146,7 @@ def terminal_lines(explanation: Explanation) -> Iterator[str]:
         else:
             yield f"  {sentence}"
     yield ""
-    for group in grouped(explanation.incidents):
+    for group in group_equal_incidents(explanation.incidents):
         yield from _incident_lines(explanation, group)
     yield from _set_aside_lines(explanation)
     for head, lines in (
@@ -267,7 +267,7 @@ def write_incidents(explanation: Explanation, page: Path) -> None:
         reading_gaps,
         missing_evidence,
         without_folder,
-        grouped,
+        group_equal_incidents,
     )
     incident_filters = (
         incident_time,

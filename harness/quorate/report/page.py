@@ -8,7 +8,7 @@ from quorate.report.entry import function_and_variant, promise_of
 from quorate.report.overview import Overview
 from quorate.report.rendering import write_html
 from quorate.report.sentences import sentence
-from quorate.report.verdicts import describe, explanation, reasons, spread
+from quorate.report.verdicts import describe, explanation, reasons, repeat_statistics
 
 FILTERS = (
     describe,
@@ -18,7 +18,7 @@ FILTERS = (
     promise_of,
     reasons,
     sentence,
-    spread,
+    repeat_statistics,
 )
 
 

@@ -186,7 +186,7 @@ def _losses_text(judged: Judgement, store: str) -> str:
     return store_losses if isinstance(store_losses, str) else losses(store_losses.model_dump())
 
 
-def spread(repeats: Sequence[Judgement]) -> Rows:
+def repeat_statistics(repeats: Sequence[Judgement]) -> Rows:
     """Return a table of the outages and phases of a test's repeats. It never shows an average."""
     rows: Rows = [("measure", "times", "min", "median", "95 %", "max", "not over")]
     for what, measured in lengths(repeats).items():

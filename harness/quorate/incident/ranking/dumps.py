@@ -19,11 +19,11 @@ LONGEST_HEAD, PRINT_S = 8, 1.0
 
 def fold_kernel_reports(lines: Iterable[Line]) -> list[Line]:
     """Return lines with only the first one of each report, which becomes an error."""
-    kept: dict[tuple[str, str, bool], list[Line]] = defaultdict(list)
+    lines_by_source: dict[tuple[str, str, bool], list[Line]] = defaultdict(list)
     last: dict[tuple[str, str, bool], Line] = {}
     for line in lines:
         key = line.place.file, line.node, line.program == "kernel"
-        kept_lines = kept[key]
+        kept_lines = lines_by_source[key]
         is_within = key in last and abs(line.at_s - last[key].at_s) <= PRINT_S
         if is_within and "cut here" in last[key].text:
             kept_lines.append(line._replace(level=ERROR))
@@ -34,7 +34,7 @@ def fold_kernel_reports(lines: Iterable[Line]) -> list[Line]:
             last[key] = line
         elif not is_within or line.is_complaint or trouble_of(line) or OF_DATA.match(line.text):
             kept_lines.append(line)
-    return [line for kept_lines in kept.values() for line in kept_lines]
+    return [line for kept_lines in lines_by_source.values() for line in kept_lines]
 
 
 def _keep_head(lines: list[Line], body: Line) -> None:

@@ -115,7 +115,7 @@ class Periods:
 
     def lines(self, from_s: float, until_s: float) -> list[Line]:
         """Return the lines of a period that can matter, and the ends and boots around it."""
-        kept: list[Line] = []
+        useful: list[Line] = []
         files: dict[int, str] = {}
         wanted = (
             self._lines_on_common_clock(log, from_s, until_s, Sieve().is_dull) for log in self.used
@@ -124,17 +124,17 @@ class Periods:
             file, second = line.place.file, hash((short(line.node), line.text)) + int(line.at_s)
             if second in files or any(files.get(second + step, file) != file for step in (-1, 1)):
                 continue
-            if len(kept) >= MOST_LINES:
+            if len(useful) >= MOST_LINES:
                 self.crowded_s.append(from_s)
                 break
             files[second] = file
-            kept.append(line)
+            useful.append(line)
         later = sorted(
             (boot for boot in self._boots if 0 <= boot.at_s - until_s < DAY_S), reverse=True
         )
         booted = {short(boot.node) for boot in self._boots if from_s <= boot.at_s < until_s}
         ends = filter(None, (self._last_line_before_silence(node, from_s) for node in booted))
-        return [*ends, *kept, *{boot.node: boot for boot in later}.values()]
+        return [*ends, *useful, *{boot.node: boot for boot in later}.values()]
 
     def whole_logs(self, from_s: float, until_s: float) -> tuple[list[Line], list[Line]]:
         """Return as `near`, for a period of any length: only the first few lines of each shape."""

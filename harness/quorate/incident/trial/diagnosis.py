@@ -146,7 +146,7 @@ def _by_evidence(judged: Judgement, record: Record, test: Path, evidence: Eviden
     faults = faults_behind(record, lead)
     cause = beyond_faults(cause, faults, evidence)
     is_unexplained = not cause and not isinstance(effect, Stay)
-    noted = _noted(judged, record, lead) if is_unexplained else None
+    noted = _harm_in_snapshot(judged, record, lead) if is_unexplained else None
     assertion_is_reason = lead.is_of("expected") and not unmet
     logs_add_nothing = assertion_is_reason or overriding or cause.is_of_setting
     return Diagnosis(
@@ -194,7 +194,7 @@ def _without_leading_failback(cause: Chain, lead: Finding) -> Chain:
     return cause
 
 
-def _noted(judged: Judgement, record: Record, lead: Finding) -> Finding | None:
+def _harm_in_snapshot(judged: Judgement, record: Record, lead: Finding) -> Finding | None:
     """Return a failed action or a split brain of the subject of `lead`, as a snapshot has it."""
     if guest := record.topology.guests.get(guest_of(lead.subject)):
         prefixes = (guest.name, *(f"{resource}_" for resource in guest.resources))

@@ -2,7 +2,7 @@
 
 import pytest
 from quorate.judge.judgement import Judgement, Service, Verdict
-from quorate.report.verdicts import describe, spread, table
+from quorate.report.verdicts import describe, repeat_statistics, table
 from rich.console import Console
 
 from suites.checks.selftest.verdicts import PHASE, outage, service, verdict, verdict_of_reads
@@ -126,7 +126,7 @@ def rows(repeats):
     """The cells of the table that are not empty."""
     screen = Console(width=120)
     with screen.capture() as shown:
-        screen.print(table(spread(repeats)))
+        screen.print(table(repeat_statistics(repeats)))
     found = [line.split("  ") for line in shown.get().splitlines()]
     return [[cell.strip() for cell in line if cell.strip()] for line in found]
 
