@@ -4,10 +4,13 @@ import pytest
 from quorate.programs import COMMANDS, quorate_safe
 
 
-def test_an_older_program_is_replaced_and_a_link_is_not_followed(quorate, tmp_path):
+def test_an_older_program_is_replaced_and_a_link_to_another_file_is_refused(quorate, tmp_path):
     other = tmp_path / "other"
     other.write_text("old")
     (tmp_path / "quorate-safe").symlink_to(other)
+    quorate("programs", str(tmp_path)).refuses("quorate-safe: is no program of Quorate")
+    (tmp_path / "quorate-safe").unlink()
+    (tmp_path / "quorate-safe").write_bytes(quorate_safe() + b"older")
 
     done = quorate("programs", str(tmp_path))
 
