@@ -22,22 +22,34 @@ class Preference(NamedTuple):
 
 
 def preference(site: Site, end: End) -> Preference | None:
-    """Return the preference of a resource, or of its promoted role."""
-    own = (one for one in locations.of(site, end.id) if one.promoted <= end.promoted)
-    lasting = [one for one in own if _is_lasting(site, one.element)]
-    allowed = [n for n in site.nodes if not locations.ban(site, end.id, n, promoted=end.promoted)]
-    scores = {node: sum(one.score for one in lasting if one.node == node) for node in allowed}
+    """Return the preference of a resource or of its promoted role; None if all nodes are equal."""
+    lasting = [
+        location
+        for location in locations.of(site, end.id)
+        if (end.promoted or not location.promoted) and _is_lasting(site, location.element)
+    ]
+    scores = {
+        node: 0
+        for node in site.nodes
+        if not locations.ban(site, end.id, node, promoted=end.promoted)
+    }
+    counted = [location for location in lasting if location.node in scores]
+    for location in counted:
+        scores[location.node] += location.score
     if len({*scores.values()}) < 2:
         return None
     best = max(scores, key=scores.__getitem__)
-    strongest = max((one for one in lasting if one.node in scores), key=lambda one: abs(one.score))
+    strongest = max(counted, key=lambda location: abs(location.score))
     lead = scores[best] - min(scores.values())
     return Preference(site.cib.resources[end.id], best, lead, strongest.element)
 
 
 def _is_lasting(site: Site, location: Element) -> bool:
-    """A score for a good link or a good replica is no preference for a node."""
-    read = {name for one in location.iterfind("rule") for name in node_attributes.read_by(one)}
+    """Return whether `location` holds whatever the health of a node is.
+
+    A score for a good link or a good replica is no preference for a node.
+    """
+    read = {name for rule in location.iterfind("rule") for name in node_attributes.read_by(rule)}
     return read.isdisjoint(node_attributes.when_healthy(site))
 
 
@@ -47,8 +59,8 @@ def of_companions(site: Site, resource: Resource) -> list[Preference]:
         end for end in site.constraints.companions.leaders(resource.id) if end.id != resource.id
     )
     single = (end for end in ends if end.promoted or not site.cib.resources[end.id].is_clone)
-    found = filter(None, (preference(site, end) for end in single))
-    return sorted(found, key=lambda one: -one.lead)
+    preferences = filter(None, (preference(site, end) for end in single))
+    return sorted(preferences, key=lambda stated: -stated.lead)
 
 
 def after_loss(site: Site, now: State, node: str, moved: Collection[str]) -> list[str]:
@@ -78,9 +90,12 @@ def draws(site: Site, resource: Resource, node: str) -> bool:
 
 
 def _may_return(site: Site, resource: Resource, node: str) -> bool:
-    """Without a preference, only a resource with no stickiness moves, to balance the nodes."""
-    own = preference(site, End(resource.id, resource.is_promotable))
+    """Return whether `resource` may go back to `node`, so that the scheduler must be asked.
+
+    Without a preference, only a resource with no stickiness moves, to balance the nodes.
+    """
+    preferred = preference(site, End(resource.id, resource.is_promotable))
     stickiness = resource.meta["resource-stickiness"].number
-    if own and own.node == node:
-        return resource.is_promotable or own.lead > stickiness or stickiness <= 0
+    if preferred and preferred.node == node:
+        return resource.is_promotable or preferred.lead > stickiness or stickiness <= 0
     return stickiness <= 0 and not resource.is_clone

@@ -34,7 +34,7 @@ class Fate:
     """Why it is down, or why it starts anew instead of migrating."""
     causes: tuple[str, ...] = ()
     ban: str = ""
-    """These two are as in `reasons.Why`."""
+    """These two are as in `why_stopped.Why`."""
 
 
 @dataclass
@@ -89,76 +89,90 @@ def power_cuts(site: Site) -> list[Forecast]:
     Raises:
         tools.Failed: crm_simulate gives no result.
     """
-    return _power_cuts(site, simulation.present(site))
+    return _simulate_power_cuts(site, simulation.present(site))
 
 
-def _power_cuts(site: Site, now: State) -> list[Forecast]:
-    cuts = [_power_cut(site, now, node) for node in site.nodes if node in now.online]
-    return _all_simulated(site, now, cuts)
+def _simulate_power_cuts(site: Site, now: State) -> list[Forecast]:
+    cuts = [_prepare_power_cut(site, now, node) for node in site.nodes if node in now.online]
+    return _simulate_all(site, now, cuts)
 
 
 def forecasts(site: Site, now: State) -> list[Forecast]:
-    """Return the forecast for each event.
+    """Return the forecast for each power cut, each standby, and the loss of the quorum.
 
     Raises:
         tools.Failed: crm_simulate gives no result.
     """
     usable = [node for node in site.nodes if node in now.usable]
-    all_but_one = [tuple(n for n in usable if n != last) for last in usable if usable[2:]]
-    found = [Forecast("standby", nodes) for nodes in (*zip(usable), *all_but_one)]
-    found.append(Forecast("quorum", (), quorate=False))
-    cuts = power_cuts(site) if now is simulation.present(site) else _power_cuts(site, now)
-    events = [*cuts, *_all_simulated(site, now, found)]
-    return [_with_sequel(site, now, one) for one in events]
+    others = [Forecast("standby", (node,)) for node in usable]
+    if len(usable) > 2:
+        all_but_one = (tuple(node for node in usable if node != last) for last in usable)
+        others += [Forecast("standby", nodes) for nodes in all_but_one]
+    others.append(Forecast("quorum", (), quorate=False))
+    cuts = power_cuts(site) if now is simulation.present(site) else _simulate_power_cuts(site, now)
+    events = [*cuts, *_simulate_all(site, now, others)]
+    return [_with_sequel(site, now, forecast) for forecast in events]
 
 
-def _with_sequel(site: Site, now: State, found: Forecast) -> Forecast:
-    """Add what the scheduler cannot see, and what follows later. No rule needs these."""
-    moves = _moves(found)
-    lost = found.nodes[0] if found.event == "power" else ""
-    caveats = (one.caveat for one in drifts(site) if one.caveat and one.shows(lost, moves))
-    at_boot = (one.at_boot for one in drifts(site) if one.at_boot and one.node == lost)
+def _with_sequel(site: Site, now: State, forecast: Forecast) -> Forecast:
+    """Return `forecast` with what the scheduler cannot see, and with what follows later.
+
+    No rule needs these, so `power_cuts` leaves them out.
+    """
+    moves = _new_nodes(forecast)
+    lost = forecast.nodes[0] if forecast.event == "power" else ""
+    caveats = (drift.caveat for drift in drifts(site) if drift.caveat and drift.shows(lost, moves))
+    at_boot = (drift.at_boot for drift in drifts(site) if drift.at_boot and drift.node == lost)
     return replace(
-        found,
-        caveats=[*dict.fromkeys([*found.caveats, *caveats])],
+        forecast,
+        caveats=[*dict.fromkeys([*forecast.caveats, *caveats])],
         at_boot=[*dict.fromkeys(at_boot)],
         fails_back=failback.after_loss(site, now, lost, moves) if lost else [],
     )
 
 
-def _moves(found: Forecast) -> dict[str, tuple[str, ...]]:
-    return {f.resource: f.nodes for f in found.fates if f.what in ("starts", "promoted")}
+def _new_nodes(forecast: Forecast) -> dict[str, tuple[str, ...]]:
+    """Return where each resource is started or promoted in `forecast`."""
+    return {
+        fate.resource: fate.nodes for fate in forecast.fates if fate.what in ("starts", "promoted")
+    }
 
 
 def is_sure(site: Site, cut: Forecast) -> bool:
     """Return whether nothing speaks against the recovery that a forecast shows."""
-    doubts = (one for one in drifts(site) if one.fails == "maybe")
-    return cut.fencing != "unknown" and not any(d.shows(cut.nodes[0], _moves(cut)) for d in doubts)
+    doubts = (drift for drift in drifts(site) if drift.fails == "maybe")
+    return cut.fencing != "unknown" and not any(
+        doubt.shows(cut.nodes[0], _new_nodes(cut)) for doubt in doubts
+    )
 
 
-def _all_simulated(site: Site, now: State, events: list[Forecast]) -> list[Forecast]:
+def _simulate_all(site: Site, now: State, events: list[Forecast]) -> list[Forecast]:
     with ThreadPoolExecutor(min(4, os.cpu_count() or 1)) as threads:
-        return [*threads.map(lambda one: _simulated(site, now, one), events)]
+        return [*threads.map(lambda event: _simulate_event(site, now, event), events)]
 
 
-def _power_cut(site: Site, now: State, node: str) -> Forecast:
+def _prepare_power_cut(site: Site, now: State, node: str) -> Forecast:
+    """Return what follows from the loss of `node` before the scheduler is asked.
+
+    That is the quorum, the fencing, and the writes that wait.
+    """
     quorate = votes.stays_quorate(site, now.online, now.active, node)
-    found = Forecast("power", (node,), quorate=quorate)
+    forecast = Forecast("power", (node,), quorate=quorate)
     if not fencing.is_on(site):
-        found.fencing = "off"
+        forecast.fencing = "off"
     elif site.options["maintenance-mode"].on:
-        found.fencing = "maintenance"
-    elif not found.quorate and not site.options["no-quorum-policy"].is_("ignore"):
-        found.fencing = "no quorum"
+        forecast.fencing = "maintenance"
+    elif not forecast.quorate and not site.options["no-quorum-policy"].is_("ignore"):
+        forecast.fencing = "no quorum"
     else:
-        _fence(site, now, found, node)
+        _note_fencing(site, now, forecast, node)
     for replica, drbd in site.managed:
         links = _links_to_lost_node(site, drbd, now.running.get(replica.id, []), node)
         if any(link.word("fencing") == "resource-and-stonith" for link in links):
-            found.held.append(replica.id)
+            forecast.held.append(replica.id)
         elif not all(link.is_asynchronous for link in links):
-            found.paused.append(replica.id)
-    return found
+            forecast.paused.append(replica.id)
+    return forecast
 
 
 def _links_to_lost_node(site: Site, drbd: Drbd, primaries: list[str], lost: str) -> list[Options]:
@@ -173,40 +187,47 @@ def _links_to_lost_node(site: Site, drbd: Drbd, primaries: list[str], lost: str)
     ]
 
 
-def _fence(site: Site, now: State, found: Forecast, node: str) -> None:
-    own = fencing.of(site, node, now.online)
-    if devices := [one for one in own.devices if not _is_doubtful(site, now, one, node)]:
-        found.fencing, found.devices = "device", tuple(one.id for one in devices)
-        others = [one for one in now.running.get(devices[0].id, ()) if one != node]
-        found.fenced_from = others[0] if len(others) == 1 else ""
-        found.shares_power = own.shares_power
-        found.caveats += [
+def _note_fencing(site: Site, now: State, forecast: Forecast, node: str) -> None:
+    """Write into `forecast` how the lost `node` is fenced, or why it is not."""
+    node_fencing = fencing.of(site, node, now.online)
+    devices = [
+        device for device in node_fencing.devices if not _is_doubtful(site, now, device, node)
+    ]
+    if devices:
+        forecast.fencing, forecast.devices = "device", tuple(device.id for device in devices)
+        runners = [other for other in now.running.get(devices[0].id, ()) if other != node]
+        forecast.fenced_from = runners[0] if len(runners) == 1 else ""
+        forecast.shares_power = node_fencing.shares_power
+        forecast.caveats += [
             f"With {action}, {device.id} reports success and does not switch {node} off"
-            for device, action in fencing.idle_devices(site, own)
+            for device, action in fencing.idle_devices(site, node_fencing)
         ]
-    elif own.watchdog:
-        found.fencing = "watchdog"
-    elif own.works or not site.cib.whole:
-        found.fencing = "unknown"
+    elif node_fencing.watchdog:
+        forecast.fencing = "watchdog"
+    elif node_fencing.works or not site.cib.whole:
+        forecast.fencing = "unknown"
     else:
-        found.fencing = "impossible"
-        found.why_unfenced = own.why_not
+        forecast.fencing = "impossible"
+        forecast.why_unfenced = node_fencing.why_not
 
 
 def _is_doubtful(site: Site, now: State, device: Resource, node: str) -> bool:
+    """Return whether `device` has failed for `node`, or probably would."""
     able = {*locations.allowed(site, device.id)}.intersection(now.online) - {node}
     has_failed = fence_status.is_in_doubt(site, device.id, node, able)
     return has_failed or fencing.is_doubtful(site, device, node)
 
 
 @once
-def _unreached(site: Site) -> dict[tuple[str, str], str]:
+def _why_unreachable(site: Site) -> dict[tuple[str, str], str]:
     """Return why no client would reach a resource on a node. The scheduler puts it there anyway."""
-    found = {(one.resource, one.node): one.caveat for one in drifts(site) if one.fails == "yes"}
-    sure = (one for one in reversed(reachability.barriers(site)) if one.is_sure)
-    return found | {
-        (b.resource.id, b.node): f"Nobody reaches {b.resource.id}: {b.why}" for b in sure
-    }
+    failing = (drift for drift in drifts(site) if drift.fails == "yes")
+    reasons = {(drift.resource, drift.node): drift.caveat for drift in failing}
+    for barrier in reversed(reachability.barriers(site)):  # the first one of each counts
+        if barrier.is_sure:
+            name = barrier.resource.id
+            reasons[name, barrier.node] = f"Nobody reaches {name}: {barrier.why}"
+    return reasons
 
 
 @once
@@ -219,26 +240,39 @@ def _maximum_mib(site: Site) -> dict[str, int]:
     return {guest.id: site.maximum_mib(guest) for guest in site.guests}
 
 
-def _simulated(site: Site, now: State, found: Forecast) -> Forecast:
-    lost, standby = (found.nodes, ()) if found.event == "power" else ((), found.nodes)
-    after = simulation.after(site, now, lost=lost, standby=standby, quorum=found.quorate)
-    seen = now.running if found.unfenced else now.running | after.running
+def _simulate_event(site: Site, now: State, forecast: Forecast) -> Forecast:
+    """Ask the scheduler about the event of `forecast`, and write in the fates and the memory."""
+    lost = forecast.nodes if forecast.event == "power" else ()
+    standby = () if forecast.event == "power" else forecast.nodes
+    after = simulation.after(site, now, lost=lost, standby=standby, quorum=forecast.quorate)
+    concerned = {*now.running}
+    if not forecast.unfenced:
+        concerned.update(after.running)
     # A clone that nobody has promoted is down when its last copy ends.
-    left = now.active if found.fencing == "impossible" else after.active
-    seen = seen | {name: [] for name in now.active if not {*left.get(name, ())} - {*lost}}
-    running = (one for one in site.resources if one.id in seen and not one.is_fence_device)
-    found.fates = [_fate(site, found, one, now, after) for one in running]
-    guests = [fate for fate in found.fates if site.cib.resources[fate.resource].is_guest]
-    for node in sorted({node for fate in guests if fate.what != "stays" for node in fate.nodes}):
-        if all(
-            needs := [_memory_mib(site)[fate.resource] for fate in guests if node in fate.nodes]
-        ):
-            found.memory_mib[node] = sum(needs), site.room_mib(node)
-            if site.room_mib(node):
-                found.headroom[node] = headroom(needs, site.ram_mib(node), site.room_mib(node))
-            there = (fate.resource for fate in guests if node in fate.nodes)
-            found.maximum_mib[node] = sum(_maximum_mib(site)[guest] for guest in there)
-    return found
+    left = now.active if forecast.fencing == "impossible" else after.active
+    concerned.update(name for name in now.active if {*left.get(name, ())} <= {*lost})
+    forecast.fates = [
+        _fate_of_resource(site, forecast, resource, now, after)
+        for resource in site.resources
+        if resource.id in concerned and not resource.is_fence_device
+    ]
+    _note_memory(site, forecast)
+    return forecast
+
+
+def _note_memory(site: Site, forecast: Forecast) -> None:
+    """Write into `forecast` the memory of each node that gets a guest, if all sizes are known."""
+    fates = [fate for fate in forecast.fates if site.cib.resources[fate.resource].is_guest]
+    for node in sorted({node for fate in fates if fate.what != "stays" for node in fate.nodes}):
+        guests = [fate.resource for fate in fates if node in fate.nodes]
+        sizes_mib = [_memory_mib(site)[guest] for guest in guests]
+        if not all(sizes_mib):
+            continue
+        room_mib = site.room_mib(node)
+        forecast.memory_mib[node] = sum(sizes_mib), room_mib
+        forecast.maximum_mib[node] = sum(_maximum_mib(site)[guest] for guest in guests)
+        if room_mib:
+            forecast.headroom[node] = headroom(sizes_mib, site.ram_mib(node), room_mib)
 
 
 def _lost_nodes(forecast: Forecast, now: State) -> set[str]:
@@ -249,30 +283,35 @@ def _lost_nodes(forecast: Forecast, now: State) -> set[str]:
     return {*forecast.nodes, *guests}
 
 
-def _fate(site: Site, found: Forecast, one: Resource, now: State, after: State) -> Fate:
-    before, actions = now.running.get(one.id, []), after.actions.get(one.id, ())
-    nodes = tuple(after.running.get(one.id, ()))
-    lost = _lost_nodes(found, now)
-    if found.fencing == "impossible":
+def _fate_of_resource(
+    site: Site, forecast: Forecast, resource: Resource, now: State, after: State
+) -> Fate:
+    """Return what becomes of `resource` between the states `now` and `after`."""
+    before, actions = now.running.get(resource.id, []), after.actions.get(resource.id, ())
+    nodes = tuple(after.running.get(resource.id, ()))
+    lost = _lost_nodes(forecast, now)
+    if forecast.fencing == "impossible":
         nodes, actions = tuple(node for node in before if node not in lost), ()
     if not nodes:
-        return Fate(one.id, "down", (), *_why_down(site, found, one, after))
+        return Fate(resource.id, "down", (), *_why_down(site, forecast, resource, after))
     if {*nodes} <= {*before}:
         restarts = "restart" in actions or not lost.isdisjoint(nodes)
-        return Fate(one.id, "restarts" if restarts else "stays", nodes)
-    if all((one.id, node) in _unreached(site) for node in nodes):
-        return Fate(one.id, "down", (), _unreached(site)[one.id, nodes[0]], ("unreached",))
-    if one.is_promotable:
-        return Fate(one.id, "promoted", nodes)
-    refusal = migration.refusal(site, one, nodes[0]) if "migrate" in actions else ""
-    return Fate(
-        one.id, "migrates" if "migrate" in actions and not refusal else "starts", nodes, refusal
-    )
+        return Fate(resource.id, "restarts" if restarts else "stays", nodes)
+    if all((resource.id, node) in _why_unreachable(site) for node in nodes):
+        return Fate(
+            resource.id, "down", (), _why_unreachable(site)[resource.id, nodes[0]], ("unreached",)
+        )
+    if resource.is_promotable:
+        return Fate(resource.id, "promoted", nodes)
+    refusal = migration.refusal(site, resource, nodes[0]) if "migrate" in actions else ""
+    migrates = "migrate" in actions and not refusal
+    return Fate(resource.id, "migrates" if migrates else "starts", nodes, refusal)
 
 
-def _why_down(site: Site, found: Forecast, one: Resource, after: State) -> Why:
-    if not found.quorate and not site.options["no-quorum-policy"].is_("ignore"):
+def _why_down(site: Site, forecast: Forecast, resource: Resource, after: State) -> Why:
+    """Return why `resource` is down: the quorum and the fencing come before its own reasons."""
+    if not forecast.quorate and not site.options["no-quorum-policy"].is_("ignore"):
         return Why("no quorum", ("quorum",))
-    if found.unfenced:
+    if forecast.unfenced:
         return Why("the lost node is not fenced", ("fencing",))
-    return why_stopped.why_down(site, one, after)
+    return why_stopped.why_down(site, resource, after)

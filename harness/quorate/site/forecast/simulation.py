@@ -24,6 +24,7 @@ from quorate.survival.cib_edits import child, join, lose, put_in_standby, set_va
 from quorate.survival.transitions import transitions
 
 LATER = b' name="quorate-later-'
+"""Hides the options of a maintenance while the nodes boot. With them, nothing would start."""
 
 
 @dataclass
@@ -88,62 +89,73 @@ def present(site: Site) -> State:
 def after(
     site: Site, now: State, *, lost: Collection[str], standby: Collection[str], quorum: bool
 ) -> State:
-    """Return the state after nodes were lost or put into standby.
+    """Return the state after the nodes `lost` have lost power, and others went into `standby`.
+
+    Events that differ only in a spare node share one answer of the scheduler.
 
     Raises:
         tools.Failed: as `present`.
     """
     left = {*now.usable} - {*lost, *standby}
-    found = [*obstacles.out_of_sync(site, now.active, now.running, left)]
-    found += obstacles.stale(site, now.active, now.running)
-    found += obstacles.without(site, lost, now.online, now.active, now.running)
+    hindering = [
+        *obstacles.out_of_sync(site, now.active, now.running, left),
+        *obstacles.stale(site, now.active, now.running),
+        *obstacles.without(site, lost, now.online, now.active, now.running),
+    ]
     root = etree.fromstring(now.cib)
-    barred, unreachable = _ban(root, found), _lose_pings(site, root, lost, now)
+    barred = _add_bans(root, hindering)
+    unreachable = _lose_pings(site, root, lost, now)
     with now.lock:
         if now.spare is None:
             now.spare = spare_nodes.alike(site, now.usable, now.active)
-        played = spare_nodes.stand_ins(now.spare, lost, standby)
-        lost, standby = (frozenset(played.get(n, n) for n in own) for own in (lost, standby))
-        bans = frozenset(one for one in (*found, *unreachable.values()) if one.node not in played)
-        lock, known = now.sequels.setdefault((lost, standby, quorum, bans), (Lock(), []))
+        stand_ins = spare_nodes.stand_ins(now.spare, lost, standby)
+        lost = frozenset(stand_ins.get(node, node) for node in lost)
+        standby = frozenset(stand_ins.get(node, node) for node in standby)
+        all_bans = (*hindering, *unreachable.values())
+        bans = frozenset(ban for ban in all_bans if ban.node not in stand_ins)
+        lock, answer = now.sequels.setdefault((lost, standby, quorum, bans), (Lock(), []))
     with lock:
-        if not known:
-            known.append(_settle(site, _hit(root, lost, standby, quorum=quorum)))
-    state = _renamed(known[0], {stand_in: node for node, stand_in in played.items()})
+        if not answer:
+            _apply_event(root, lost, standby, quorum=quorum)
+            answer.append(_run_transitions(site, root))
+    state = _with_node_names(answer[0], {stand_in: node for node, stand_in in stand_ins.items()})
     state.obstacles = unreachable | barred | now.obstacles
     return state
 
 
-def _hit(
+def _apply_event(
     root: Element, lost: Collection[str], standby: Collection[str], *, quorum: bool
-) -> Element:
+) -> None:
+    """Write into the CIB `root` that nodes are lost or in standby, or that the quorum is gone."""
     if not quorum:
         root.set("have-quorum", "0")
     put_in_standby(root, standby)
     lose(root, lost)
-    return root
 
 
-def _renamed(state: State, names: dict[str, str]) -> State:
-    """Return a copy of `state` with other names for some nodes. Its CIB keeps the old ones."""
+def _with_node_names(state: State, names: dict[str, str]) -> State:
+    """Return a copy of `state` with other `names` for some nodes. Its CIB keeps the old ones."""
 
-    def renamed(nodes: list[str]) -> list[str]:
-        own = [names.get(node, node) for node in nodes]
-        return nodes if own == nodes else sorted(own)
+    def rename_nodes(nodes: list[str]) -> list[str]:
+        new_nodes = [names.get(node, node) for node in nodes]
+        return nodes if new_nodes == nodes else sorted(new_nodes)
 
-    running, active = (
-        {name: renamed(nodes) for name, nodes in own.items()}
-        for own in (state.running, state.active)
+    return State(
+        state.cib,
+        running={name: rename_nodes(nodes) for name, nodes in state.running.items()},
+        online=rename_nodes(state.online),
+        usable=rename_nodes(state.usable),
+        actions=state.actions,
+        active={name: rename_nodes(nodes) for name, nodes in state.active.items()},
+        began=state.began,
     )
-    online, usable = renamed(state.online), renamed(state.usable)
-    return State(state.cib, running, online, usable, state.actions, active, began=state.began)
 
 
 def _lose_pings(
     site: Site, root: Element, lost: Collection[str], now: State
 ) -> dict[Copy, Obstacle]:
     """Lower the attributes of pings to lost nodes. Whether that bans anything, the rules say."""
-    found = {}
+    possible_bans = {}
     for name, points, targets in node_dependencies.falling(site, lost, now.running):
         for state in root.iterfind("status/node_state"):
             node = state.get("uname", "")
@@ -151,8 +163,8 @@ def _lose_pings(
                 pair.set("value", left := str(max(0, score(pair.get("value")) - points)))
                 why = f"{name} falls to {left} on {node}, which pings {targets}"
                 for reader in node_dependencies.readers(site, name):
-                    found[reader.id, node] = Obstacle("lost node", reader, node, why)
-    return found
+                    possible_bans[reader.id, node] = Obstacle("lost node", reader, node, why)
+    return possible_bans
 
 
 def returned(site: Site, before: State, without: State, node: str) -> State:
@@ -165,28 +177,32 @@ def returned(site: Site, before: State, without: State, node: str) -> State:
     earlier = etree.fromstring(before.cib)
     root.replace(child(root, "configuration"), child(earlier, "configuration"))
     attributes = {
-        s.get("uname"): s.findall("transient_attributes") for s in earlier.iter("node_state")
+        node_state.get("uname"): node_state.findall("transient_attributes")
+        for node_state in earlier.iter("node_state")
     }
     for state in root.iterfind("status/node_state"):
         etree.strip_elements(state, "transient_attributes")
         state.extend(attributes.get(state.get("uname"), ()))
     join(root, [node])
-    return _settle(site, root)
+    return _run_transitions(site, root)
 
 
-def _ban(root: Element, found: Iterable[Obstacle]) -> dict[Copy, Obstacle]:
-    """Add a constraint for each obstacle, and return the first reason for each ban."""
-    constraints, reasons = (
-        child(child(root, "configuration"), "constraints"),
-        dict[Copy, Obstacle](),
-    )
-    for number, obstacle in enumerate(found, start=len(constraints)):
-        one, node = obstacle.resource, obstacle.node
-        values = {"id": f"quorate-ban-{number}", "rsc": one.top, "node": node, "score": "-INFINITY"}
-        if (obstacle.kind == "promotion" or obstacle.is_started) and one.is_promotable:
-            values["role"] = "Master"  # each version knows this name
-        etree.SubElement(constraints, "rsc_location", values)
-        reasons.setdefault((one.id, node), obstacle)
+def _add_bans(root: Element, hindering: Iterable[Obstacle]) -> dict[Copy, Obstacle]:
+    """Add a constraint to `root` for each obstacle, and return the first reason for each ban."""
+    constraints = child(child(root, "configuration"), "constraints")
+    reasons: dict[Copy, Obstacle] = {}
+    for number, obstacle in enumerate(hindering, start=len(constraints)):
+        resource, node = obstacle.resource, obstacle.node
+        ban = {
+            "id": f"quorate-ban-{number}",
+            "rsc": resource.top,
+            "node": node,
+            "score": "-INFINITY",
+        }
+        if (obstacle.kind == "promotion" or obstacle.is_started) and resource.is_promotable:
+            ban["role"] = "Master"  # each version knows this name
+        etree.SubElement(constraints, "rsc_location", ban)
+        reasons.setdefault((resource.id, node), obstacle)
     return reasons
 
 
@@ -195,49 +211,66 @@ def settle(site: Site, cib: bytes) -> State:
     root = etree.fromstring(cib)
     _drop_monitors(root)
     _drop_thresholds(root)
-    runs = cib_status.running(root)
+    running_copies = cib_status.running(root)
     known = [*obstacles.lasting(site), *obstacles.out_of_sync(site, {}, {}, site.nodes)]
     known += obstacles.failures(site) if has_state(site) else ()
-    barred = _ban(root, (o for o in known if (o.resource.id, o.node) not in runs))
-    state = _settle(site, root)
+    barred = _add_bans(
+        root,
+        (
+            obstacle
+            for obstacle in known
+            if (obstacle.resource.id, obstacle.node) not in running_copies
+        ),
+    )
+    state = _run_transitions(site, root)
     state.obstacles = barred
     return state
 
 
 def _drop_monitors(root: Element) -> None:
-    """Monitors that have not failed move nothing, and take a quarter of the time."""
+    """Remove the monitors that have not failed. They move nothing, and are slow to plan."""
     set_option(root, "stop-orphan-actions", "false")
     failing = cib_status.failing(root)
-    for one in root.findall("configuration/resources//primitive"):
-        if one.get("id") not in failing and one.get("type") != "remote":
-            for op in one.findall("operations/op[@name='monitor']"):
+    for primitive in root.findall("configuration/resources//primitive"):
+        if primitive.get("id") not in failing and primitive.get("type") != "remote":
+            for op in primitive.findall("operations/op[@name='monitor']"):
                 if not len(op) and not op.get("on-fail"):
                     next(op.iterancestors()).remove(op)
 
 
 def _drop_thresholds(root: Element) -> None:
-    """Without a fail count they move nothing. The search for one takes two thirds of the time."""
+    """Switch migration-threshold off if nothing has a fail count.
+
+    It then moves nothing, and the search for a fail count takes two thirds of the time.
+    """
     if not root.xpath("//nvpair[starts-with(@name, 'fail-count-')]"):
         defaults = child(child(root, "configuration"), "rsc_defaults")
         set_value(defaults, "meta_attributes", "migration-threshold", "0")
 
 
-def _settle(site: Site, root: Element) -> State:
+def _run_transitions(site: Site, root: Element) -> State:
+    """Carry out transitions in `root` until all runs that should, or nothing changes any more."""
     state = State(b"")
-    wanted = {one.id for one in site.resources if not (one.is_stopped or one.is_fence_device)}
+    wanted = {
+        resource.id
+        for resource in site.resources
+        if not (resource.is_stopped or resource.is_fence_device)
+    }
     steps = transitions(root, lambda cib: tools.schedule(etree.tostring(cib)))
-    for number, one in enumerate(steps):
-        shown = etree.fromstring(one.report)
-        if not number:
-            state.began = _moment(site, shown)
-        _read(site, state, shown, one.roles)
-        if wanted <= state.running.keys() or (not state.running and root.get("have-quorum") == "0"):
+    for number, transition in enumerate(steps):
+        report = etree.fromstring(transition.report)
+        if number == 0:
+            state.began = _read_moment(site, report)
+        _update_state(site, state, report, transition.roles)
+        has_stopped_all = not state.running and root.get("have-quorum") == "0"
+        if wanted <= state.running.keys() or has_stopped_all:
             break
     state.cib = etree.tostring(root)
     return state
 
 
-def _moment(site: Site, report: Element) -> Moment:
+def _read_moment(site: Site, report: Element) -> Moment:
+    """Return the cluster as the scheduler's `report` shows it before its transition."""
     moment = Moment()
     nodes = report.findall("cluster_status/nodes/node[@type='member']")
     flags = {node.get("name", ""): (node.get("unclean"), node.get("online")) for node in nodes}
@@ -256,7 +289,8 @@ def _moment(site: Site, report: Element) -> Moment:
     return moment
 
 
-def _read(site: Site, state: State, report: Element, done: dict[Copy, str]) -> None:
+def _update_state(site: Site, state: State, report: Element, new_roles: dict[Copy, str]) -> None:
+    """Bring `state` to the end of a transition, from its `report` and the roles that it changes."""
     for action in report.iterfind("actions/rsc_action"):
         name = action.get("resource", "").partition(":")[0]
         state.actions.setdefault(name, set()).add(action.get("action", ""))
@@ -264,21 +298,27 @@ def _read(site: Site, state: State, report: Element, done: dict[Copy, str]) -> N
     nodes = [node for node in listed if node.get("unclean") != "true"]
     state.online = [node.get("name", "") for node in nodes]
     state.usable = [node.get("name", "") for node in nodes if node.get("standby") != "true"]
-    roles = {
-        (one.get("id", "").partition(":")[0], node.get("name", "")): one.get("role", "").lower()
-        for one in report.iterfind("cluster_status/resources//resource")
-        for node in one
-        if node.get("name") in state.online
-    }
-    hosts = {name: node for (name, node), role in (roles | done).items() if role != "stopped"}
+    roles = _roles_before(report, state.online) | new_roles
+    hosts = {name: node for (name, node), role in roles.items() if role != "stopped"}
     state.guest_hosts = {
         guest.get("name", ""): hosts[container]
         for guest in report.iterfind("cluster_status/nodes/node[@id_as_resource]")
         if (container := guest.get("id_as_resource", "")) in hosts
     }
     state.running, state.active = {}, {}
-    for (name, node), role in sorted((roles | done).items()):
-        if (own := site.cib.resources.get(name)) and role != "stopped":
+    for (name, node), role in sorted(roles.items()):
+        if (resource := site.cib.resources.get(name)) and role != "stopped":
             state.active.setdefault(name, []).append(node)
-            if role in PROMOTED or not own.is_promotable:
+            if role in PROMOTED or not resource.is_promotable:
                 state.running.setdefault(name, []).append(node)
+
+
+def _roles_before(report: Element, online: Collection[str]) -> dict[Copy, str]:
+    """Return the role of each resource on each `online` node before the transition of `report`."""
+    roles = {}
+    for resource in report.iterfind("cluster_status/resources//resource"):
+        name = resource.get("id", "").partition(":")[0]
+        for node in resource:
+            if node.get("name") in online:
+                roles[name, node.get("name", "")] = resource.get("role", "").lower()
+    return roles

@@ -14,34 +14,49 @@ from quorate.site.takeover import obstacles
 
 def alike(site: Site, usable: list[str], active: Mapping[str, list[str]]) -> list[list[str]]:
     """Return the `usable` nodes that can take no service, grouped by the clones that they run."""
-    links = (*site.constraints.orders.all, *site.constraints.colocations.all)
-    tied = {end.id for link in links for end in link[:2]} | site.constraints.apart.keys()
-    counted = [one for one in site.resources if not one.is_fence_device or one.id in tied]
-    barred = {(one.resource.id, one.node) for one in obstacles.lasting(site)}
+    counted = _resources_that_matter(site)
+    barred = {(obstacle.resource.id, obstacle.node) for obstacle in obstacles.lasting(site)}
     groups: dict[frozenset[Resource], list[str]] = {}
-    for node in (node for node in site.nodes if node in usable):
-        own = frozenset(one for one in counted if node in active.get(one.id, ()))
-        has_only_copies = all(one.is_clone and not one.is_promotable for one in own)
-        others = (one for one in counted if one not in own)
-        if has_only_copies and all(_is_kept_off(site, one, node, barred) for one in others):
-            groups.setdefault(own, []).append(node)
+    for node in site.nodes:
+        if node not in usable:
+            continue
+        on_node = frozenset(resource for resource in counted if node in active.get(resource.id, ()))
+        has_only_clones = all(copy.is_clone and not copy.is_promotable for copy in on_node)
+        others = (resource for resource in counted if resource not in on_node)
+        if has_only_clones and all(_is_kept_off(site, other, node, barred) for other in others):
+            groups.setdefault(on_node, []).append(node)
     return [*groups.values()]
 
 
-def _is_kept_off(site: Site, one: Resource, node: str, barred: set[tuple[str, str]]) -> bool:
+def _resources_that_matter(site: Site) -> list[Resource]:
+    """Return all resources but the fence devices that no constraint ties to another one."""
+    links = (*site.constraints.orders.all, *site.constraints.colocations.all)
+    tied = {end.id for link in links for end in (link.leader, link.follower)}
+    tied.update(site.constraints.apart)
+    return [
+        resource
+        for resource in site.resources
+        if not resource.is_fence_device or resource.id in tied
+    ]
+
+
+def _is_kept_off(site: Site, resource: Resource, node: str, barred: set[tuple[str, str]]) -> bool:
+    """Return whether `resource`, or one that it must run with, cannot run on `node`."""
     return any(
         (end.id, node) in barred or locations.ban(site, end.id, node, promoted=end.promoted)
-        for end in (End(one.id), *site.constraints.firm_colocations.leaders(one.id))
+        for end in (End(resource.id), *site.constraints.firm_colocations.leaders(resource.id))
     )
 
 
 def stand_ins(
     groups: list[list[str]], lost: Collection[str], standby: Collection[str]
 ) -> dict[str, str]:
-    """Return the node that plays each one's part, if an event hits the first of each group."""
-    return {
-        node: stand_in
-        for group in groups
-        for hit_first in [sorted(group, key=lambda node: (node not in lost, node not in standby))]
-        for node, stand_in in zip(hit_first, group, strict=True)
-    }
+    """Return the node that plays each spare node's part, so that an event hits the first ones.
+
+    In the group [a, b], the loss of b gives {b: a, a: b}.
+    """
+    parts = {}
+    for group in groups:
+        hit_first = sorted(group, key=lambda node: (node not in lost, node not in standby))
+        parts.update(zip(hit_first, group, strict=True))
+    return parts

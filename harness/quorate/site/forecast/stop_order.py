@@ -35,17 +35,21 @@ def too_early(site: Site) -> Iterator[tuple[Resource, Resource]]:
             followers[trigger.get("id", "")].append(action.get("id", ""))
     for user, disk in storage_dependencies.storage(site):
         for node in now.running.get(user.id, ()):
-            first = actions.get((user.id, "stop", node))
-            then = actions.get((disk.id, "demote" if disk.is_promotable else "stop", node))
-            if first and then and then not in _later(first, followers):
+            user_stop = actions.get((user.id, "stop", node))
+            disk_stop = actions.get((disk.id, "demote" if disk.is_promotable else "stop", node))
+            if (
+                user_stop
+                and disk_stop
+                and disk_stop not in _dependent_actions(user_stop, followers)
+            ):
                 yield user, disk
 
 
-def _later(action: str, followers: dict[str, list[str]]) -> Iterator[str]:
-    """Yield all actions that wait for one, the nearest first."""
+def _dependent_actions(action: str, followers: dict[str, list[str]]) -> Iterator[str]:
+    """Yield all actions that wait for `action`, the nearest first."""
     waiting, seen = [action], {action}
-    for one in waiting:
-        new = {*followers[one]} - seen
+    for current in waiting:
+        new = {*followers[current]} - seen
         seen |= new
         waiting += new
         yield from new

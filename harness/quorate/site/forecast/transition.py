@@ -38,10 +38,16 @@ def applied(new: Site, old: Site, now: State) -> State:
     """
     root, running = etree.fromstring(prepared(new, with_state=False)), etree.fromstring(now.cib)
     root.set("have-quorum", running.get("have-quorum", "1"))
-    _take_status(root, running, _attributes(etree.fromstring(prepared(old, with_state=False))))
+    _take_status(
+        root, running, _transient_attributes(etree.fromstring(prepared(old, with_state=False)))
+    )
     if has_state(old):
         _restore_rules(root, new)
-    changed = {one.id for one in new.resources if _has_changed(one, old.cib.resources.get(one.id))}
+    changed = {
+        resource.id
+        for resource in new.resources
+        if _has_changed(resource, old.cib.resources.get(resource.id))
+    }
     for history in root.iterfind("status//lrm_resource"):
         name = history.get("id", "").partition(":")[0]
         if name in changed:
@@ -53,27 +59,33 @@ def applied(new: Site, old: Site, now: State) -> State:
 
 def actions(new: Site, old: Site, now: State, then: State) -> Iterator[Action]:
     """Yield what has happened to each resource between two states."""
-    for name, one in (old.cib.resources | new.cib.resources).items():
+    for name, resource in (old.cib.resources | new.cib.resources).items():
         before, after = tuple(now.running.get(name, ())), tuple(then.running.get(name, ()))
         done = then.actions.get(name, set())
-        if what := _in_place(done) if before == after else _elsewhere(one, before, after, done):
+        if (
+            what := _verb_in_place(done)
+            if before == after
+            else _verb_for_new_nodes(resource, before, after, done)
+        ):
             yield Action(name, what, before, after)
 
 
-def _in_place(done: set[str]) -> Verb | None:
+def _verb_in_place(done: set[str]) -> Verb | None:
+    """Return what the actions `done` mean for a resource that keeps its nodes."""
     if done & {"restart", "recover", "re-promote"} or {"stop", "start"} <= done:
         return "restarts"
     return "reloads" if "reload" in done else None
 
 
-def _elsewhere(
-    one: Resource, before: tuple[str, ...], after: tuple[str, ...], done: set[str]
+def _verb_for_new_nodes(
+    resource: Resource, before: tuple[str, ...], after: tuple[str, ...], done: set[str]
 ) -> Verb | None:
+    """Return what the actions `done` mean for a `resource` whose nodes have changed."""
     if not done:  # a resource that is removed in maintenance mode goes on running
         return None
     if {*after} < {*before}:
-        return "demoted" if one.is_promotable and "stop" not in done else "stops"
-    if one.is_promotable:
+        return "demoted" if resource.is_promotable and "stop" not in done else "stops"
+    if resource.is_promotable:
         return "promoted"
     if {*after} > {*before}:
         return "starts"
@@ -81,14 +93,19 @@ def _elsewhere(
 
 
 def _take_status(root: Element, running: Element, known: dict[str, str]) -> None:
-    """Give each node its present state. Only new agents report what they would after a boot."""
+    """Give each node in `root` its state in `running`.
+
+    Only new agents report what they would after a boot. `known` has the attributes of the old.
+    """
     status = root.findall("status")[0]
-    booted = {one.get("uname"): one for one in status.iterfind("node_state")}
+    booted = {node_state.get("uname"): node_state for node_state in status.iterfind("node_state")}
     for state in running.findall("status/*"):
         if (fresh := booted.get(state.get("uname"))) is not None:
             state.set("id", fresh.get("id", ""))
             reported = {
-                name: text for name, text in _attributes(fresh).items() if name not in known
+                name: text
+                for name, text in _transient_attributes(fresh).items()
+                if name not in known
             }
             if state.find("transient_attributes") is None:
                 etree.SubElement(state, "transient_attributes", id=state.get("id", ""))
@@ -101,24 +118,27 @@ def _take_status(root: Element, running: Element, known: dict[str, str]) -> None
 
 
 def _restore_rules(root: Element, new: Site) -> None:
-    """After a boot, a rule on an unknown attribute bans nothing. A real state has the attribute."""
+    """Put back the rules of `new` that `prepared` has disarmed.
+
+    After a boot, a rule on an unknown attribute bans nothing. A real state has the attribute.
+    """
     for location in root.iterfind("configuration/constraints/rsc_location"):
         for rule in location.findall("rule"):
             location.replace(rule, deepcopy(new.cib.by_id.get(rule.get("id", ""), rule)))
 
 
 def _drain(root: Element, node: Element) -> None:
-    """A node that is removed first gives up its resources."""
-    kept = etree.SubElement(root.findall("configuration/nodes")[0], "node")
+    """Add the removed `node` to `root` in standby, because it first gives up its resources."""
+    copy = etree.SubElement(root.findall("configuration/nodes")[0], "node")
     name = node.get("uname", "")
-    kept.attrib.update({"id": f"removed-{name}", "uname": name})
-    add_set(kept, "instance_attributes", {"standby": "on"})
+    copy.attrib.update({"id": f"removed-{name}", "uname": name})
+    add_set(copy, "instance_attributes", {"standby": "on"})
     for state in root.iterfind("status/node_state"):
         if state.get("uname") == name:
             state.set("id", f"removed-{name}")
 
 
-def _attributes(element: Element) -> dict[str, str]:
+def _transient_attributes(element: Element) -> dict[str, str]:
     pairs = element.iterfind(".//transient_attributes//nvpair")
     return {pair.get("name", ""): pair.get("value", "") for pair in pairs}
 
@@ -133,10 +153,13 @@ def _has_changed(new: Resource, old: Resource | None) -> bool:
     )
 
 
-def _parameters(one: Resource) -> dict[str, str]:
-    ruled = enumerate(one.element.iterfind("instance_attributes[rule]/nvpair"))
-    under_rules = {f"{number} {pair.get('name')}": pair.get("value", "") for number, pair in ruled}
-    return {name: value.text for name, value in one.params.items()} | under_rules
+def _parameters(resource: Resource) -> dict[str, str]:
+    """Return the parameters of `resource`, with those that hold only under a rule."""
+    ruled_pairs = enumerate(resource.element.iterfind("instance_attributes[rule]/nvpair"))
+    under_rules = {
+        f"{number} {pair.get('name')}": pair.get("value", "") for number, pair in ruled_pairs
+    }
+    return {name: value.text for name, value in resource.params.items()} | under_rules
 
 
 def _outdate(history: Element) -> None:
@@ -144,9 +167,9 @@ def _outdate(history: Element) -> None:
 
     The scheduler sees that by a digest. A real one also tells it whether the agent can reload.
     """
-    if not len(history) or any(one.get("op-digest") for one in history):
+    if not len(history) or any(result.get("op-digest") for result in history):
         return
-    last = max(history, key=lambda one: score(one.get("call-id")))
+    last = max(history, key=lambda result: score(result.get("call-id")))
     if last.get("operation") == "monitor" and last.get("rc-code") in ("0", "8"):
         start = etree.SubElement(history, "lrm_rsc_op", {str(k): str(v) for k, v in last.items()})
         start.attrib.update({"id": "quorate-outdated", "op-digest": "0" * 32})
@@ -156,12 +179,13 @@ def _outdate(history: Element) -> None:
 
 def _forget_digests(history: Element) -> None:
     """Keep a masked password from causing a restart. The digest of a monitor causes none."""
-    for one in history.iterfind("lrm_rsc_op[@interval='0']"):
-        operation, code = one.get("operation"), one.get("rc-code", "")
+    for result in history.iterfind("lrm_rsc_op[@interval='0']"):
+        operation, code = result.get("operation"), result.get("rc-code", "")
         if operation in ("start", "monitor", "promote") and code in ("0", "8"):
-            _rewrite(one, "monitor", interval="1", code="8" if operation == "promote" else code)
+            _rewrite(result, "monitor", interval="1", code="8" if operation == "promote" else code)
 
 
 def _rewrite(result: Element, operation: str, *, interval: str, code: str) -> None:
+    """Turn `result` into that of another `operation`, which has ended as expected."""
     result.attrib.update({"operation": operation, "interval": interval, "rc-code": code})
     result.set("transition-key", f"1:1:{code}:{'0' * 36}")

@@ -58,33 +58,44 @@ class Question:
         wanted = {self._name, *(replicas - running)}
         stop = {(self._name, "")} & self._arrivals((), 0)
 
-        def runs(found: Arrivals) -> bool:
-            return bool(stop - found) or any(name in wanted for name, node in found if node)
+        def runs(arrivals: Arrivals) -> bool:
+            return bool(stop - arrivals) or any(name in wanted for name, node in arrivals if node)
 
-        return self._decisive(self._suspects(names), runs)
+        return self._fewest_to_remove(self._suspects(names), runs)
 
     def attractions(self, node: str) -> list[Element]:
         """Return what must all go before the resource no longer moves to a node."""
         suspects = self._suspects(self._companions)
-        return self._decisive(suspects, lambda found: (self._name, node) not in found, sticky=1)
+        return self._fewest_to_remove(
+            suspects, lambda arrivals: (self._name, node) not in arrivals, sticky=1
+        )
 
     def hindrances(self, node: str) -> list[Element]:
         """Return what must all go before the resource moves to a node."""
         names = self._companions | needed_by(self._site, self._name)
         suspects = self._suspects(names, f"{OF_RESOURCE} resource-stickiness")
-        return self._decisive(suspects, lambda found: (self._name, node) in found)
+        return self._fewest_to_remove(suspects, lambda arrivals: (self._name, node) in arrivals)
 
     def lacks_stickiness(self, node: str) -> bool:
-        """Return whether it moves to a node, and would not with the least stickiness."""
+        """Return whether the resource moves to `node`, and would not with the least stickiness."""
         return (self._name, node) in self._arrivals((), 0) - self._arrivals((), 1)
 
     @property
     def _companions(self) -> set[str]:
-        return {self._name, *(e.id for e in self._site.constraints.companions.leaders(self._name))}
+        """The ids of the resource and of all that it runs with."""
+        return {
+            self._name,
+            *(end.id for end in self._site.constraints.companions.leaders(self._name)),
+        }
 
-    def _decisive(
+    def _fewest_to_remove(
         self, suspects: list[Element], is_cured: Callable[[Arrivals], bool], sticky: int = 0
     ) -> list[Element]:
+        """Return the fewest `suspects` without which the scheduler's answer `is_cured`.
+
+        Return none if it is cured with all of them, or not even without them.
+        """
+
         def cures(elements: Collection[Element]) -> bool:
             return is_cured(self._arrivals(elements, sticky))
 
@@ -97,6 +108,7 @@ class Question:
         return suspects
 
     def _arrivals(self, without: Collection[Element], sticky: int) -> Arrivals:
+        """Return what the scheduler does `without` some elements, with a least stickiness."""
         root, ids = deepcopy(self._root), {element.get("id") for element in without}
         _remove(element for element in root.findall(".//*[@id]") if element.get("id") in ids)
         if sticky > self._site.cib.resources[self._name].meta["resource-stickiness"].number:
@@ -105,11 +117,12 @@ class Question:
         return _arrivals(root, self._schedule, "start promote migrate_from stop")
 
     def _suspects(self, names: set[str], options: str = OF_RESOURCE) -> list[Element]:
-        found = (*self._constraints(names), *self._settings(names, options))
-        return [element for element in found if element not in self._given]
+        """Return the constraints and `options` that may decide where the resources `names` run."""
+        candidates = (*self._constraints(names), *self._settings(names, options))
+        return [element for element in candidates if element not in self._given]
 
     def _constraints(self, names: set[str]) -> Iterator[Element]:
-        """Yield those that place some resources, but not those that tie them to each other."""
+        """Yield the constraints that place the resources `names`, but not those among them."""
         cib = self._site.cib
         for constraint in cib.find("constraints/*"):
             named = {member.id for name in references(constraint) for member in cib.members(name)}
@@ -119,25 +132,26 @@ class Question:
                 yield constraint
 
     def _settings(self, names: set[str], options: str) -> Iterator[Element]:
+        """Yield the `options` of the resources `names`, and what stops a node or the cluster."""
         cib = self._site.cib
         resources = [cib.resources[name] for name in sorted(names)]
-        for element in dict.fromkeys(
-            e for each in resources for e in (each.element, *each.parents)
-        ):
-            yield from _pairs(element, "meta_attributes", options)
+        owners = (
+            element for resource in resources for element in (resource.element, *resource.parents)
+        )
+        for element in dict.fromkeys(owners):
+            yield from _pairs_named(element, "meta_attributes", options)
             yield from element.iterfind("utilization/nvpair")
-        yield from _pairs(cib.root, "configuration/rsc_defaults", options)
-        yield from _pairs(cib.root, "configuration/crm_config", OF_CLUSTER)
+        yield from _pairs_named(cib.root, "configuration/rsc_defaults", options)
+        yield from _pairs_named(cib.root, "configuration/crm_config", OF_CLUSTER)
         for path in ("configuration/nodes", "status"):
-            yield from _pairs(cib.root, path, "standby maintenance")
+            yield from _pairs_named(cib.root, path, "standby maintenance")
 
 
 def needed_by(site: Site | None, name: str) -> set[str]:
-    """Return a resource, and all without which it does not run."""
-    return {
-        name,
-        *(end.id for end in (site.constraints.requirements.leaders(name) if site else ())),
-    }
+    """Return the resource `name`, and all without which it does not run."""
+    if site is None:
+        return {name}
+    return {name, *(end.id for end in site.constraints.requirements.leaders(name))}
 
 
 def may_start(cib: bytes, guest: Guest, schedule: Scheduler, *, may_resync: bool) -> bool:
@@ -149,7 +163,7 @@ def may_start(cib: bytes, guest: Guest, schedule: Scheduler, *, may_resync: bool
     Raises:
         NoAnswer: the scheduler gave none.
     """
-    root = _parsed(cib)
+    root = _parse_cib(cib)
     opt_in = root.find(".//nvpair[@name='symmetric-cluster']") is not None
     health = root.find(".//nvpair[@name='node-health-strategy']") is not None
     if opt_in or health or root.find("configuration//rule/../nvpair") is not None:
@@ -175,11 +189,11 @@ def may_fence(cib: bytes, node: str) -> bool:
     if node not in site.nodes:
         raise NoAnswer(f"the CIB does not have {node}")
     try:
-        how = fencing.of(site, node, site.nodes)
+        node_fencing = fencing.of(site, node, site.nodes)
     except tools.Failed as error:
         raise NoAnswer(str(error)) from None
-    is_guess = any(defect.cause not in ("absent", "stopped") for defect in how.defects)
-    return how.works or is_guess or site.options["have-watchdog"].on
+    is_guess = any(defect.cause not in ("absent", "stopped") for defect in node_fencing.defects)
+    return node_fencing.works or is_guess or site.options["have-watchdog"].on
 
 
 def recheck_s(cib: bytes) -> float:
@@ -193,22 +207,26 @@ def _site_of(cib: bytes) -> Site:
 
 
 def _arrivals(root: Element, schedule: Scheduler, operations: str) -> Arrivals:
+    """Return the `operations` in the next transition for the CIB `root`."""
     try:
         actions = [*actions_of(schedule(etree.tostring(root)))]
     except ParseError as error:
         raise NoAnswer(str(error)) from None
-    wanted = (one for one in actions if one.operation in operations.split())
-    return {(one.resource, "" if one.operation == "stop" else one.node) for one in wanted}
+    wanted = (action for action in actions if action.operation in operations.split())
+    return {
+        (action.resource, "" if action.operation == "stop" else action.node) for action in wanted
+    }
 
 
-def _parsed(text: bytes) -> Element:
+def _parse_cib(text: bytes) -> Element:
     try:
         return etree.fromstring(text, etree.XMLParser(resolve_entities=False))
     except etree.XMLSyntaxError as error:
         raise NoAnswer(str(error)) from None
 
 
-def _pairs(root: Element, path: str, names: str) -> list[Element]:
+def _pairs_named(root: Element, path: str, names: str) -> list[Element]:
+    """Return the settings below `path` that have one of the space-separated `names`."""
     return [pair for pair in root.iterfind(f"{path}//nvpair") if pair.get("name") in names.split()]
 
 

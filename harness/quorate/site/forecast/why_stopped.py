@@ -17,7 +17,7 @@ LEFT_BEHIND = ("cli-", "drbd-fence-by-handler")
 
 
 class Why(NamedTuple):
-    """A reason."""
+    """Why a resource runs nowhere."""
 
     text: str
     causes: tuple[str, ...] = ()
@@ -26,67 +26,77 @@ class Why(NamedTuple):
     """The id of a constraint that keeps it from a node."""
 
 
-def why_not_started(site: Site, one: Resource, now: State) -> Why:
+def why_not_started(site: Site, resource: Resource, now: State) -> Why:
     """Return why a resource does not run before anything has happened."""
     if fencing.is_on(site) and not (fencing.devices(site) or fencing.by_watchdog(site)):
         return Why("fencing is on, and there is no fence device", ("fencing",))
     is_quorate = not has_state(site) or site.cib.root.get("have-quorum") in ("1", "true")
     if not (is_quorate or site.options["no-quorum-policy"].is_("ignore")):
         return Why("no quorum", ("quorum",))
-    return why_down(site, one, now)
+    return why_down(site, resource, now)
 
 
-def why_down(site: Site, one: Resource, state: State) -> Why:
-    """Return the most general reason."""
-    if is_unmanaged(site, one):
+def why_down(site: Site, resource: Resource, state: State) -> Why:
+    """Return the most general reason why `resource` runs nowhere in `state`."""
+    if is_unmanaged(site, resource):
         return Why("not managed", ("unmanaged",))
     if not state.usable:
         return Why("no other node is online and out of standby", ("standby",))
-    ends = [End(one.id, one.is_promotable), *site.constraints.firm_colocations.leaders(one.id)]
+    ends = [
+        End(resource.id, resource.is_promotable),
+        *site.constraints.firm_colocations.leaders(resource.id),
+    ]
     members = [node for node in state.usable if node in site.nodes] or state.usable
-    bars = {node: next(_bars(site, ends, node, state), None) for node in members}
+    bars = {node: next(_reasons_against_node(site, ends, node, state), None) for node in members}
     if not (free := [node for node, bar in bars.items() if not bar]):
-        return _together(site, [*dict.fromkeys(filter(None, bars.values()))])
-    if not any(_fits(site, one, node, state) for node in free):
+        return _join_reasons(site, [*dict.fromkeys(filter(None, bars.values()))])
+    if not any(_has_capacity(site, resource, node, state) for node in free):
         return Why("no node has the capacity")
-    return Why(next(_dependencies(site, one, state)))
+    return Why(next(_unmet_dependencies(site, resource, state)))
 
 
-def _together(site: Site, bars: list[Why]) -> Why:
-    """An arbitrator's ban is no mistake. So a ban comes last, and is blamed only if it is alone."""
+def _join_reasons(site: Site, bars: list[Why]) -> Why:
+    """Return the reasons of all nodes as one.
+
+    An arbitrator's ban is no mistake. So a ban comes last, and is blamed only if it is alone.
+    """
     bars = sorted(bars, key=lambda bar: bar.causes == ("ban",))
-    others = [cause for bar in bars for cause in bar.causes if cause != "ban"]
-    bans = [bar.ban for bar in bars if bar.ban and not others]
-    meant = [ban for ban in bans if site.cib.by_id[ban].get("resource-discovery")]
-    blamed = [ban for ban in bans if ban.startswith(LEFT_BEHIND)] or [*{*bans} - {*meant}]
-    text, causes = ", ".join(bar.text for bar in bars), (*dict.fromkeys(others or ["ban"]),)
-    return Why(text, causes, blamed[0] if len(blamed) == 1 else "")
+    text = ", ".join(bar.text for bar in bars)
+    if other_causes := [cause for bar in bars for cause in bar.causes if cause != "ban"]:
+        return Why(text, tuple(dict.fromkeys(other_causes)))
+    bans = [bar.ban for bar in bars if bar.ban]
+    left_behind = [ban for ban in bans if ban.startswith(LEFT_BEHIND)]
+    deliberate = {ban for ban in bans if site.cib.by_id[ban].get("resource-discovery")}
+    blamed = left_behind or [*{*bans} - deliberate]
+    return Why(text, ("ban",), blamed[0] if len(blamed) == 1 else "")
 
 
-def _dependencies(site: Site, one: Resource, state: State) -> Iterator[str]:
+def _unmet_dependencies(site: Site, resource: Resource, state: State) -> Iterator[str]:
+    """Yield what else may keep `resource` down although a node is free, the likeliest first."""
+
     def nodes(end: End) -> set[str]:
         return {*(state.running if end.promoted else state.active).get(end.id, ())}
 
-    for end in site.constraints.requirements.leaders(one.id):
-        if end.id != one.id and not nodes(end):
+    for end in site.constraints.requirements.leaders(resource.id):
+        if end.id != resource.id and not nodes(end):
             yield f"needs {end.id}"
-    leaders = (link.leader for link in site.constraints.firm_colocations.of(one.id))
+    leaders = (link.leader for link in site.constraints.firm_colocations.of(resource.id))
     for first, second in combinations(leaders, 2):
         if nodes(first).isdisjoint(nodes(second)):
             yield f"needs {first.id} and {second.id}, and nothing keeps these on one node"
-    if one.is_promotable:
+    if resource.is_promotable:
         yield "no other copy has a score for its promotion"
     yield "Pacemaker finds no node; `crm_simulate --show-scores` has its scores"
 
 
-def is_unmanaged(site: Site, one: Resource) -> bool:
+def is_unmanaged(site: Site, resource: Resource) -> bool:
     """Return whether Pacemaker leaves a resource as it is."""
-    in_maintenance = site.options["maintenance-mode"].on or one.meta["maintenance"].on
-    return in_maintenance or one.meta["is-managed"].off
+    in_maintenance = site.options["maintenance-mode"].on or resource.meta["maintenance"].on
+    return in_maintenance or resource.meta["is-managed"].off
 
 
-def _bars(site: Site, ends: list[End], node: str, state: State) -> Iterator[Why]:
-    """Yield what keeps any of some resources from a node."""
+def _reasons_against_node(site: Site, ends: list[End], node: str, state: State) -> Iterator[Why]:
+    """Yield what keeps any of the resources in `ends` from `node`."""
     bans = (locations.ban(site, end.id, node, promoted=end.promoted) for end in ends)
     for ban in filter(None, bans):
         yield Why(f"{ban} rules out {node}", ("ban",), ban if ban in site.cib.by_id else "")
@@ -102,13 +112,14 @@ def _bars(site: Site, ends: list[End], node: str, state: State) -> Iterator[Why]
                 yield Why(f"{constraint} keeps it away from {other} on {node}")
 
 
-def _fits(site: Site, one: Resource, node: str, state: State) -> bool:
+def _has_capacity(site: Site, resource: Resource, node: str, state: State) -> bool:
+    """Return whether the utilization of `node` has room for `resource` beside what runs there."""
     if site.options["placement-strategy"].is_("", "default") or node not in site.cib.nodes:
         return True
-    there = [one, *(other for other in site.resources if node in state.active.get(other.id, ()))]
-    has = site.cib.nodes[node].utilization
+    users = [resource]
+    users += [other for other in site.resources if node in state.active.get(other.id, ())]
+    capacity = site.cib.nodes[node].utilization
     return all(
-        sum(each.utilization[name].number for each in there if name in each.utilization)
-        <= has[name].number
-        for name in one.utilization
+        sum(user.utilization[name].number for user in users) <= capacity[name].number
+        for name in resource.utilization
     )
