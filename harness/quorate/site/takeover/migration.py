@@ -6,7 +6,7 @@ from quorate.site.takeover import start_requirements, unmet_requirements
 
 
 def refusal(site: Site, guest: Resource, target: str) -> str:
-    """Return why the target refuses a running VM, or "". It may take it after a restart.
+    """Return why `target` refuses the running `guest`, or "". It may take it after a restart.
 
     A VM keeps the machine type and the CPU that `q35` and `host-model` meant at its start.
     """
@@ -18,13 +18,16 @@ def refusal(site: Site, guest: Resource, target: str) -> str:
         for want in start_requirements.of_guest(live)
         if not start_requirements.is_provided(site, want)
     ]
-    missing = (
+    lacks = (
         *unmet_requirements.of_wants(site, guest, wanted, target),
         *unmet_requirements.of_guest(site, guest, live, target),
     )
-    if missing:
-        return missing[0].why
-    here, there = (unmet_requirements.hypervisors(site)[node].cpu for node in (source, target))
+    if lacks:
+        return lacks[0].why
+    hypervisors = unmet_requirements.hypervisors(site)
+    missing_features = sorted(hypervisors[source].cpu - hypervisors[target].cpu)
     has_host_cpu = live.root.xpath("cpu[@mode='host-passthrough' or @mode='maximum']")
-    lacking = ", ".join(sorted(here - there)[:4]) if has_host_cpu and there else ""
-    return lacking and f"it has the CPU of {source}, and that of {target} lacks {lacking}"
+    if not (has_host_cpu and hypervisors[target].cpu and missing_features):
+        return ""
+    features = ", ".join(missing_features[:4])
+    return f"it has the CPU of {source}, and that of {target} lacks {features}"

@@ -42,45 +42,54 @@ class Obstacle(NamedTuple):
 
 @once
 def lasting(site: Site) -> list[Obstacle]:
-    """Return those that hold while all nodes are well."""
-    seen = (
-        Obstacle(lack.kind, resource, node, lack.why, lack.name, lack.place)
-        for (resource, node), own in unmet_requirements.every(site).items()
-        if not resource.is_fence_device  # Pacemaker uses one that does not run: see `fencing.py`
-        for lack in own
-    )
-    return [*_missing_definitions(site), *_missing_replicas(site), *_not_included(site), *seen]
+    """Return the obstacles that hold while all nodes are well."""
+    obstacles = [*_missing_definitions(site), *_missing_replicas(site), *_files_not_included(site)]
+    for (resource, node), lacks in unmet_requirements.every(site).items():
+        if resource.is_fence_device:  # Pacemaker uses one that does not run: see `fencing.py`
+            continue
+        obstacles += [
+            Obstacle(kind, resource, node, why, name, place) for kind, name, why, place in lacks
+        ]
+    return obstacles
 
 
 def failures(site: Site) -> Iterator[Obstacle]:
     """Yield the fail counts that ban. With masked digests, the scheduler would clear them."""
     for name, node in site.cib.failed:
-        if not (one := site.cib.resources[name]).is_fence_device:
-            yield Obstacle("failures", one, node, f"{name} has failed too often on {node}")
+        if not (resource := site.cib.resources[name]).is_fence_device:
+            yield Obstacle("failures", resource, node, f"{name} has failed too often on {node}")
 
 
 def _missing_definitions(site: Site) -> Iterator[Obstacle]:
+    """Yield each node whose files lack a VM's definition, unless the node was asked for it."""
     for guest in site.cib.of_type("VirtualDomain"):
         path = guest.params["config"].text
-        if path.startswith("/") and not storage_dependencies.providers(site, path):
-            asked = {node for node, own in site.running.items() if path in own.paths}
-            for node in (
-                n for n in site.nodes if site.lacks_definition(n, guest) and n not in asked
-            ):
+        if not path.startswith("/") or storage_dependencies.providers(site, path):
+            continue
+        asked = {node for node, running in site.running.items() if path in running.paths}
+        for node in site.nodes:
+            if site.lacks_definition(node, guest) and node not in asked:
                 yield Obstacle("file", guest, node, f"{node} lacks {quotable(path)}", path)
 
 
-def _not_included(site: Site) -> Iterator[Obstacle]:
+def _files_not_included(site: Site) -> Iterator[Obstacle]:
+    """Yield the replicas whose file drbd.conf does not include: on its node, or else on all."""
     for unread in site.read.not_included:
-        file = unread.file.place.file
-        own = [n for n in site.nodes if any(s.name == file for s in site.files.on_node(n) or ())]
+        owners = [node for node in site.nodes if _has_file(site, node, unread.file.place.file)]
         for user, drbd in storage_dependencies.promoters(site):
-            for node in own or site.nodes if drbd.name in unread.resources else ():
+            if drbd.name not in unread.resources:
+                continue
+            for node in owners or site.nodes:
                 why = f"drbd.conf on {node} does not include the file of {drbd.name}"
                 yield Obstacle("not included", user, node, why)
 
 
+def _has_file(site: Site, node: str, file: str) -> bool:
+    return any(source.name == file for source in site.files.on_node(node) or ())
+
+
 def _missing_replicas(site: Site) -> Iterator[Obstacle]:
+    """Yield the nodes that a DRBD resource does not name, or whose files lack that resource."""
     for user, drbd in storage_dependencies.promoters(site):
         hosts = replication.hosts_by_node(site, drbd)
         for node in site.nodes:
@@ -98,55 +107,67 @@ def _missing_replicas(site: Site) -> Iterator[Obstacle]:
 
 def meant_drbd(site: Site, replica: Resource) -> str:
     """Return the unused DRBD resource whose name is nearly that of a replica, or ""."""
-    unused = {one.name for one in site.drbds} - {drbd.name for _, drbd in site.managed}
+    unused = {configured.name for configured in site.drbds} - {
+        drbd.name for _, drbd in site.managed
+    }
     return nearest(replica.params["drbd_resource"].text.lower(), sorted(unused))
 
 
 def stale(site: Site, active: Nodes, promoted: Nodes) -> Iterator[Obstacle]:
     """Yield the replicas that do not get today's writes, or run without their files."""
-    for one in (one for one in lasting(site) if one.resource.is_promotable):
-        if one.node in {*active.get(one.resource.id, ())} - {*promoted.get(one.resource.id, ())}:
-            yield one._replace(is_started=True)
-    for replica in (one for one in site.replicas if one.id in promoted):
-        drbd = site.drbd_of(replica)
-        if replication.disk_moves(site, replica):
-            continue
-        hosts = replication.hosts_by_node(site, drbd) if drbd else {}
-        primaries = {hosts[node] for node in promoted[replica.id] if node in hosts}
-        for node in hosts or site.nodes:
-            host = hosts.get(node, "")
-            if node not in active[replica.id] and not (drbd and host in drbd.diskless):
-                yield Obstacle("promotion", replica, node, f"{node} has no replica in sync")
-            elif drbd and primaries - {host, *replication.peers(drbd, host)}:
-                yield Obstacle("promotion", replica, node, f"{node} does not reach the primary")
+    for obstacle in lasting(site):
+        resource = obstacle.resource
+        secondaries = {*active.get(resource.id, ())} - {*promoted.get(resource.id, ())}
+        if resource.is_promotable and obstacle.node in secondaries:
+            yield obstacle._replace(is_started=True)
+    for replica in site.replicas:
+        if replica.id in promoted and not replication.disk_moves(site, replica):
+            yield from _cut_off_copies(site, replica, active[replica.id], promoted[replica.id])
+
+
+def _cut_off_copies(
+    site: Site, replica: Resource, started: Collection[str], promoted: Collection[str]
+) -> Iterator[Obstacle]:
+    """Yield the nodes on which `replica` is not started, or has no connection to a primary."""
+    drbd = site.drbd_of(replica)
+    hosts = replication.hosts_by_node(site, drbd) if drbd else {}
+    primaries = {hosts[node] for node in promoted if node in hosts}
+    for node in hosts or site.nodes:
+        host = hosts.get(node, "")
+        if node not in started and not (drbd and host in drbd.diskless):
+            yield Obstacle("promotion", replica, node, f"{node} has no replica in sync")
+        elif drbd and primaries - {host, *replication.peers(drbd, host)}:
+            yield Obstacle("promotion", replica, node, f"{node} does not reach the primary")
 
 
 def out_of_sync(
     site: Site, active: Nodes, promoted: Nodes, left: Collection[str]
 ) -> Iterator[Obstacle]:
-    """Yield the replicas whose present state forbids a promotion while some nodes are left.
+    """Yield the replicas whose present state forbids a promotion while the nodes `left` remain.
 
     A primary without good data goes on as long as a peer has some.
     """
     degraded = replica_states.degraded(site)
-    users = {replica: replica.params["drbd_resource"].text for replica in site.replicas}
-    users |= {user: drbd.name for user, drbd in storage_dependencies.promoters(site)}
-    for user, name in users.items():
-        primaries, states = {*promoted.get(user.id, ())}, dict[str, replica_states.Degraded]()
+    drbd_names = {replica: replica.params["drbd_resource"].text for replica in site.replicas}
+    drbd_names |= {user: drbd.name for user, drbd in storage_dependencies.promoters(site)}
+    for user, name in drbd_names.items():
+        primaries = {*promoted.get(user.id, ())}
         secondaries = {*active.get(user.id, ())} - primaries
-        for copy in (copy for copy in degraded.get(name, ()) if copy.is_unusable):
-            nodes = {copy.node} if copy.node else primaries if copy.is_primary else secondaries
-            states |= dict.fromkeys(nodes, copy)
-        good = {*active.get(user.id, left)}.intersection(left) - states.keys()
-        for node, copy in states.items():
-            if not (good and (copy.is_primary or node in primaries)):
+        unusable: dict[str, replica_states.Degraded] = {}
+        for copy in degraded.get(name, ()):
+            if copy.is_unusable:
+                with_its_role = primaries if copy.is_primary else secondaries
+                unusable |= dict.fromkeys([copy.node] if copy.node else with_its_role, copy)
+        with_good_data = {*active.get(user.id, left)}.intersection(left) - unusable.keys()
+        for node, copy in unusable.items():
+            if not (with_good_data and (copy.is_primary or node in primaries)):
                 yield Obstacle("promotion", user, node, f"the replica on {node} {copy.state}")
 
 
 def without(
     site: Site, lost: Collection[str], online: Collection[str], active: Nodes, promoted: Nodes
 ) -> Iterator[Obstacle]:
-    """Yield what cannot run or be primary after some nodes have lost power."""
+    """Yield what cannot run or be primary after the `lost` nodes have lost power."""
     for user, server in node_dependencies.on_servers(site):
         for node in site.nodes if server in lost else ():
             yield Obstacle("lost node", user, node, f"its server is {server}")
@@ -158,11 +179,15 @@ def without(
         gone = {hosts[node] for node in lost if node in hosts}
         started = active.get(user.id, ()) if user.is_promotable else online
         # A tiebreaker may be brought up outside Pacemaker.
-        down = {h for n, h in hosts.items() if n not in (online if h in drbd.diskless else started)}
+        down = {
+            peer
+            for member, peer in hosts.items()
+            if member not in (online if peer in drbd.diskless else started)
+        }
         for node in (node for node in hosts if gone and node not in lost):
             host = hosts[node]
             missing = gone | down | replica_states.unreached(site, drbd, node)
-            whys = [*_alone(site, drbd, node, host, missing - {host})]
+            whys = [*_quorum_faults(site, drbd, node, host, missing - {host})]
             is_primary = node in promoted.get(user.id, ())
             for link in _fenced_links(site, drbd, node, gone):
                 if depends_on_handler(link.word("fencing"), is_primary=is_primary):
@@ -172,12 +197,15 @@ def without(
             yield from (Obstacle("promotion", user, node, f"DRBD on {node} {why}") for why in whys)
 
 
-def _alone(site: Site, drbd: Drbd, node: str, host: str, gone: set[str]) -> Iterator[str]:
-    if {host, *replication.peers(drbd, host)} - gone <= drbd.diskless:
+def _quorum_faults(
+    site: Site, drbd: Drbd, node: str, host: str, missing: set[str]
+) -> Iterator[str]:
+    """Yield why `drbd` on `node` has no disk or no quorum without the `missing` hosts."""
+    if {host, *replication.peers(drbd, host)} - missing <= drbd.diskless:
         yield "reaches no disk"
-    own = replication.in_effect(site, drbd.on[host], node)
-    if lack := replication.lacks_quorum(drbd, host, gone, own):
-        missed = (f", without the tiebreaker {name}" for name in sorted(gone & drbd.diskless))
+    options = replication.in_effect(site, drbd.on[host], node)
+    if lack := replication.lacks_quorum(drbd, host, missing, options):
+        missed = (f", without the tiebreaker {name}" for name in sorted(missing & drbd.diskless))
         yield f"has no quorum: {lack}{''.join(missed)}"
 
 

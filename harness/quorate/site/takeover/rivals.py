@@ -20,19 +20,30 @@ def is_taken(need: GuestNeed, others: Iterable[GuestNeed], domains: Iterable[Ele
 
 
 def _are_rivals(first: GuestNeed, second: GuestNeed) -> bool:
-    """libvirt reserves the port of a console on all addresses."""
+    """Return whether two VMs with the needs `first` and `second` cannot share a node.
+
+    libvirt reserves the port of a console on all addresses.
+    """
     if (first.kind, first.noun, first.name) != (second.kind, second.noun, second.name):
         return False
-    addresses = {one.element.get("host", one.element.get("address", "")) for one in (first, second)}
+    addresses = {
+        need.element.get("host", need.element.get("address", "")) for need in (first, second)
+    }
     return len(addresses) == 1 or any(map(ANY_ADDRESS.fullmatch, addresses))
 
 
 def _automatic_ports(domain: Element) -> int:
-    consoles = (one for one in domain.iterfind("devices/graphics") if _has_tcp_port(one))
-    return sum(one.get("autoport") == "yes" or one.get("port", "-1") == "-1" for one in consoles)
+    """Return how many consoles of `domain` get their port from libvirt."""
+    consoles = (
+        console for console in domain.iterfind("devices/graphics") if _has_tcp_port(console)
+    )
+    return sum(
+        console.get("autoport") == "yes" or console.get("port", "-1") == "-1"
+        for console in consoles
+    )
 
 
 def _has_tcp_port(console: Element) -> bool:
-    kinds = {one.get("type") for one in console.iterfind("listen")}
+    kinds = {listen.get("type") for listen in console.iterfind("listen")}
     is_local = console.get("socket") or kinds & {"socket", "none"}
     return console.get("type") in ("vnc", "spice") and not is_local

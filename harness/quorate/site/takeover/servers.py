@@ -50,7 +50,7 @@ NO_SERVICE = re.compile(r"sshd|pacemaker|corosync|pcsd|rpc\.|rpcbind")
 def kind_of(resource: Resource) -> Server | None:
     """Return the server that a resource starts."""
     name = resource.type.removesuffix(".service")
-    return next((one for one in SERVERS if re.fullmatch(one.names, name)), None)
+    return next((server for server in SERVERS if re.fullmatch(server.names, name)), None)
 
 
 def may_serve(resource: Resource) -> bool:
@@ -61,24 +61,26 @@ def may_serve(resource: Resource) -> bool:
 
 
 @once
-def _copies(site: Site) -> set[cib_status.Copy]:
+def _running_copies(site: Site) -> set[cib_status.Copy]:
     return cib_status.running(site.cib.root)
 
 
 def runs_on(site: Site, resource: Resource) -> list[str]:
     """Return the nodes that were read, and run a resource now."""
-    return [node for node in site.running if (resource.id, node) in _copies(site)]
+    return [node for node in site.running if (resource.id, node) in _running_copies(site)]
 
 
 def is_of(site: Site, resource: Resource, node: str, listener: Listener) -> bool:
-    """Return whether a socket is that of a resource's server."""
+    """Return whether `listener` on `node` is a socket of the server that `resource` starts."""
     if kind := kind_of(resource):
         in_kernel = not listener.program and listener.port == kind.port
         return in_kernel or bool(re.fullmatch(kind.programs, listener.program))
     if unit := start_requirements.unit_of(resource):
-        known = site.running[node].units.get(unit)
-        return f"{listener.unit}.service" in (known["Names"].text.split() if known else [unit])
-    is_known = any(re.fullmatch(one.programs, listener.program) for one in SERVERS)
+        loaded_unit = site.running[node].units.get(unit)
+        return f"{listener.unit}.service" in (
+            loaded_unit["Names"].text.split() if loaded_unit else [unit]
+        )
+    is_known = any(re.fullmatch(server.programs, listener.program) for server in SERVERS)
     return listener.unit == "pacemaker" and not (is_known or NO_SERVICE.match(listener.program))
 
 
@@ -91,18 +93,21 @@ def tests(site: Site, resource: Resource) -> Iterator[list[str]]:
         return
     sealed = "sealed", start_requirements.unit_of(resource)
     if kind.test.startswith("plain"):
-        yield from [[*sealed, *kind.test.split()]] * (not file)
+        if not file:
+            yield [*sealed, *kind.test.split()]
     else:
-        yield [*sealed, f"of_{kind.test}", file, *_arguments(kind, resource)]
+        yield [*sealed, f"of_{kind.test}", file, *_test_arguments(kind, resource)]
 
 
-def _arguments(kind: Server, resource: Resource) -> list[str]:
+def _test_arguments(kind: Server, resource: Resource) -> list[str]:
+    """Return the arguments of a server's test in collect_starts.sh, by `resource`."""
+
     def value(*names: str) -> str:
         return next(filter(None, (resource.params[name].text for name in names)), "")
 
     program, user = value("httpd", "bin", "binpath"), value("user", "pgdba", "system_user")
     if kind.test == "apache":
-        status = ["-DSTATUS"] * (resource.standard == "ocf")
+        status = ["-DSTATUS"] if resource.standard == "ocf" else []
         # Any other option might start the server.
         defined = re.findall(r"-D ?\w+|-d /\S+", value("options"))
         return [program, value("envfiles"), *status, *shlex.split(" ".join(defined))]

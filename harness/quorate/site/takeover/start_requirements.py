@@ -41,35 +41,42 @@ class Want(NamedTuple):
 
 def of(site: Site, resource: Resource, node: str) -> list[Want]:
     """Return what a resource needs on a node that was read, but for what other resources make."""
-    return _all(site)[resource, node]
+    return _wants_by_resource_and_node(site)[resource, node]
 
 
 @once
-def _all(site: Site) -> dict[tuple[Resource, str], list[Want]]:
-    return {(one, node): _of(site, one, node) for one in site.resources for node in site.running}
+def _wants_by_resource_and_node(site: Site) -> dict[tuple[Resource, str], list[Want]]:
+    return {
+        (resource, node): _collect_wants(site, resource, node)
+        for resource in site.resources
+        for node in site.running
+    }
 
 
-def _of(site: Site, resource: Resource, node: str) -> list[Want]:
+def _collect_wants(site: Site, resource: Resource, node: str) -> list[Want]:
+    """Return what `resource` needs on `node`, by its agent, its parameters and its definition."""
     if any(parent.tag == "bundle" for parent in resource.parents):
         return []
-    found = [*_of_agent(resource), *_of_parameters(resource)]
+    wants = [*_agent_wants(resource), *_parameter_wants(resource)]
     if definition := definition_on(site, resource, node):
-        found += of_guest(definition)
-        found += _behind_networks(site, found, node)
-    return [want for want in found if not is_provided(site, want) and want.name.isprintable()]
+        wants += of_guest(definition)
+        wants += _bridges_behind_networks(site, wants, node)
+    return [want for want in wants if not is_provided(site, want) and want.name.isprintable()]
 
 
-def _behind_networks(site: Site, wanted: list[Want], node: str) -> list[Want]:
+def _bridges_behind_networks(site: Site, wanted: list[Want], node: str) -> list[Want]:
     """Return the node's own bridges that some networks of libvirt stand for."""
     networks = (want for want in wanted if want.kind == "network")
-    bridges = ((host_bridge(networks_of(site)[node], one.name), one.place) for one in networks)
+    bridges = (
+        (host_bridge(networks_of(site)[node], network.name), network.place) for network in networks
+    )
     return [Want("interface", "bridge", name, place) for name, place in bridges if name]
 
 
 @once
 def networks_of(site: Site) -> dict[str, Facts]:
     """Return what sets up the network of each node that was read."""
-    return {node: Facts(own) for node, own in site.running.items()}
+    return {node: Facts(running) for node, running in site.running.items()}
 
 
 def definition_on(site: Site, resource: Resource, node: str) -> Guest | None:
@@ -77,27 +84,29 @@ def definition_on(site: Site, resource: Resource, node: str) -> Guest | None:
     if resource.type != "VirtualDomain":
         return None
     folder = site.running[node].folder if node in site.running else f"{node}/"
-    own = _by_file(site).get(folder + resource.params["config"].text.lstrip("/"))
-    return own or site.definition_of(resource)
+    copy_of_node = _definitions_by_file(site).get(
+        folder + resource.params["config"].text.lstrip("/")
+    )
+    return copy_of_node or site.definition_of(resource)
 
 
 @once
-def _by_file(site: Site) -> dict[str, Guest]:
+def _definitions_by_file(site: Site) -> dict[str, Guest]:
     return {definition.file: definition for definition in site.definitions}
 
 
 @once
 def running_guests(site: Site) -> dict[Resource, tuple[str, Guest]]:
     """Return the node of each VM that runs, and the devices that it has there."""
-    found = {}
+    live = {}
     guests = site.cib.of_type("VirtualDomain")
-    for node, own in site.running.items():
+    for node, running in site.running.items():
         for guest in guests:
             definition = definition_on(site, guest, node)
             with suppress(Unreadable):
-                if definition and (source := own.outputs.get(f"guest-{definition.name}")):
-                    found[guest] = node, Guest(source)
-    return found
+                if definition and (source := running.outputs.get(f"guest-{definition.name}")):
+                    live[guest] = node, Guest(source)
+    return live
 
 
 def unit_of(resource: Resource) -> str:
@@ -117,11 +126,12 @@ def configuration_of(resource: Resource) -> str:
 
 def agent_of(resource: Resource) -> str:
     """Return the path of the script that starts a resource, or ""."""
-    own = (want.name for want in _of_agent(resource) if want.kind == "agent")
-    return "" if resource.is_fence_device else next(own, "")
+    agents = (want.name for want in _agent_wants(resource) if want.kind == "agent")
+    return "" if resource.is_fence_device else next(agents, "")
 
 
-def _of_agent(resource: Resource) -> Iterator[Want]:
+def _agent_wants(resource: Resource) -> Iterator[Want]:
+    """Yield the script or the unit that starts `resource`."""
     provider, place = resource.agent.split(":")[1:-1], resource.place
     if resource.standard == "ocf" and provider:
         yield Want(
@@ -136,14 +146,17 @@ def _of_agent(resource: Resource) -> Iterator[Want]:
         yield Want("unit", "unit", unit_of(resource), place)
 
 
-def _of_parameters(resource: Resource) -> Iterator[Want]:
+def _parameter_wants(resource: Resource) -> Iterator[Want]:
+    """Yield the files, devices and interfaces that the parameters of `resource` name."""
     params = resource.params
     names = (
         *storage_dependencies.PATHS.get(resource.type, ()),
         CONFIGURATIONS.get(resource.type, ""),
     )
-    made = ("nfs_shared_infodir", "directory")  # their agents make these
-    for value in (params[name] for name in (*names, *FILES.split()) if name not in made):
+    created_by_agent = ("nfs_shared_infodir", "directory")  # their agents make these
+    for value in (
+        params[name] for name in (*names, *FILES.split()) if name not in created_by_agent
+    ):
         if re.fullmatch(r"/(?!/)\S+", value.text):
             noun = "device" if value.text.startswith("/dev/") else "file"
             yield Want("path", noun, value.text, value.place)
@@ -161,7 +174,7 @@ def of_guest(guest: Guest) -> Iterator[Want]:
 
 
 def is_provided(site: Site, want: Want) -> bool:
-    """Return whether another resource, or DRBD, makes it."""
+    """Return whether another resource, or DRBD, makes what `want` names."""
     if want.kind == "path":
         return is_on_storage(site, want.name)
     return want.kind == "interface" and want.name in made_interfaces(site)
@@ -169,7 +182,7 @@ def is_provided(site: Site, want: Want) -> bool:
 
 def is_on_storage(site: Site, path: str) -> bool:
     """Return whether a path comes and goes with a resource."""
-    links = (one.params["link"].text.rstrip("/") for one in site.cib.of_type("symlink"))
+    links = (symlink.params["link"].text.rstrip("/") for symlink in site.cib.of_type("symlink"))
     is_linked = any(link and f"{path}/".startswith(f"{link}/") for link in links)
     return (
         is_linked
@@ -181,8 +194,10 @@ def is_on_storage(site: Site, path: str) -> bool:
 @once
 def made_interfaces(site: Site) -> set[str]:
     """Return the interfaces that resources of the cluster make."""
-    found = set()
-    for params in (one.params for one in site.resources if one.type.startswith("iface-")):
-        found |= {params[name].text for name in ("bridge_name", "vlan_name", "macvlan_name")}
-        found.add(f"{params['vlan_interface'].text}.{params['vlan_id'].text}")
-    return found
+    names = set()
+    for params in (
+        resource.params for resource in site.resources if resource.type.startswith("iface-")
+    ):
+        names |= {params[name].text for name in ("bridge_name", "vlan_name", "macvlan_name")}
+        names.add(f"{params['vlan_interface'].text}.{params['vlan_id'].text}")
+    return names
