@@ -30,17 +30,20 @@ class Failure(NamedTuple):
 
 def failures(root: Element) -> list[Failure]:
     """Return each failure once. Pacemaker keeps a second entry of the last one."""
-    found = {}
+    by_call = {}
     for (name, node), results in _histories(root):
-        last = max(score(result.get("call-id")) for result in results)
+        last_call = max(score(result.get("call-id")) for result in results)
         for result in filter(_has_failed, results):
             call, operation = score(result.get("call-id")), result.get("operation", "")
-            found[name, node, call] = Failure(name, node, operation, result, call == last)
-    return [*found.values()]
+            by_call[name, node, call] = Failure(name, node, operation, result, call == last_call)
+    return [*by_call.values()]
 
 
 def _has_failed(result: Element) -> bool:
-    """A probe may find any role, or that the node lacks the program or its settings."""
+    """Return whether the `result` of an operation differs from what Pacemaker expected.
+
+    A probe may find any role, or that the node lacks the program or its settings.
+    """
     code, key = result.get("rc-code"), result.get("transition-key", "").split(":")
     if result.get("op-status") in ("-1", "1") or code in ("190", "191"):  # pending, or degraded
         return False
@@ -59,6 +62,7 @@ def migrating(root: Element) -> set[str]:
 
 
 def _histories(root: Element) -> Iterator[tuple[Copy, Element]]:
+    """Yield each resource and node with the results of its operations there."""
     for node in root.iterfind("status/node_state"):
         for results in filter(len, node.iter("lrm_resource")):
             yield (results.get("id", "").partition(":")[0], node.get("uname", "")), results
@@ -66,18 +70,18 @@ def _histories(root: Element) -> Iterator[tuple[Copy, Element]]:
 
 def running(root: Element) -> set[Copy]:
     """Return the copies whose last operation says that they run."""
-    found = set()
+    copies = set()
     for copy, results in _histories(root):
-        last = max(results, key=lambda one: score(one.get("call-id")))
+        last = max(results, key=lambda result: score(result.get("call-id")))
         if last.get("operation") != "stop" and last.get("rc-code") in ("0", "8"):
-            found.add(copy)
-    return found
+            copies.add(copy)
+    return copies
 
 
 def failing(root: Element) -> set[str]:
     """Return the resources with an operation that has failed."""
     return {
-        own.get("id", "").partition(":")[0]
-        for own in root.iterfind("status//lrm_resource")
-        if not all(map(went_well, own))
+        history.get("id", "").partition(":")[0]
+        for history in root.iterfind("status//lrm_resource")
+        if not all(map(went_well, history))
     }

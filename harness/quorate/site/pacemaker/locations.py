@@ -32,36 +32,42 @@ class Location(NamedTuple):
 
 
 def of(site: Site, name: str) -> list[Location]:
-    """Return the scores of a primitive.
+    """Return what each location constraint adds to the score of the primitive `name`.
 
     Raises:
         tools.Failed: there are rules or patterns, and crm_simulate gives no result.
     """
-    known = _known(site)
-    if name not in known:
-        known[name] = [one for at in constraints(site)[name] for one in _scores(site, at)]
-    return known[name]
+    cache = _cached_locations(site)
+    if name not in cache:
+        cache[name] = [
+            location
+            for constraint in constraints(site)[name]
+            for location in _scores_by_constraint(site, constraint)
+        ]
+    return cache[name]
 
 
 @once
-def _known(_: Site) -> dict[str, list[Location]]:
+def _cached_locations(_: Site) -> dict[str, list[Location]]:
     return {}
 
 
 def ban(site: Site, name: str, node: str, *, promoted: bool = False) -> str:
-    """Return what keeps a primitive from a node, or "". Any sum below 0 does."""
-    scores = of(site, name)
-    own = [one for one in scores if one.node == node and one.promoted <= promoted]
-    worst = min(own, key=lambda one: one.score, default=None)
-    # The agent of a promotable resource adds a score of its own.
-    finite = () if site.cib.resources[name].is_promotable else own
-    if worst and (worst.score <= -INFINITY or sum(one.score for one in finite) < 0):
-        return worst.element.get("id", "a constraint")
-    only = [one for one in scores if one.element.get("resource-discovery") == "exclusive"]
-    if only and all(one.node != node for one in only):
-        return only[0].element.get("id", "a constraint")
-    opt_in = site.options["symmetric-cluster"]
-    return str(opt_in) if opt_in.off and not own and (scores or site.cib.whole) else ""
+    """Return what keeps the primitive `name` from `node`, or "". Any sum below 0 does."""
+    everywhere = of(site, name)
+    on_node = [at for at in everywhere if at.node == node and (promoted or not at.promoted)]
+    if on_node:
+        worst = min(on_node, key=lambda location: location.score)
+        is_negative = sum(location.score for location in on_node) < 0
+        # The agent of a promotable resource adds a score of its own.
+        if worst.score <= -INFINITY or (is_negative and not site.cib.resources[name].is_promotable):
+            return worst.element.get("id", "a constraint")
+    exclusive = [at for at in everywhere if at.element.get("resource-discovery") == "exclusive"]
+    if exclusive and all(location.node != node for location in exclusive):
+        return exclusive[0].element.get("id", "a constraint")
+    symmetric = site.options["symmetric-cluster"]
+    lacks_opt_in = symmetric.off and not on_node and (everywhere or site.cib.whole)
+    return str(symmetric) if lacks_opt_in else ""
 
 
 def allowed(site: Site, name: str) -> list[str]:
@@ -77,72 +83,86 @@ def preferred(site: Site, name: str) -> str:
     return best[0] if len(best) == 1 else ""
 
 
-def may_be_chosen(site: Site, one: Resource, node: str) -> bool:
+def may_be_chosen(site: Site, resource: Resource, node: str) -> bool:
     """Return whether surely nothing keeps a resource, or what it runs with, from a node."""
     is_in_standby = node in site.cib.nodes and site.cib.nodes[node].attributes["standby"].on
-    return not is_in_standby and is_allowed(site, one, node)
+    return not is_in_standby and is_allowed(site, resource, node)
 
 
-def is_allowed(site: Site, one: Resource, node: str) -> bool:
+def is_allowed(site: Site, resource: Resource, node: str) -> bool:
     """Return whether surely no constraint keeps a resource, or what it runs with, from a node."""
     return not any(
-        ban(site, end.id, node, promoted=end.promoted) or not all(s.known for s in of(site, end.id))
-        for end in (End(one.id), *site.constraints.firm_colocations.leaders(one.id))
+        ban(site, end.id, node, promoted=end.promoted)
+        or not all(at.known for at in of(site, end.id))
+        for end in (End(resource.id), *site.constraints.firm_colocations.leaders(resource.id))
     )
 
 
 @once
 def constraints(site: Site) -> dict[str, list[Element]]:
     """Return the location constraints of each primitive."""
-    found: dict[str, list[Element]] = {name: [] for name in site.cib.resources}
-    for one in site.cib.find("constraints/rsc_location"):
-        for name in _answers(site).get(one, {}) if one.get("rsc-pattern") else references(one):
+    by_primitive: dict[str, list[Element]] = {name: [] for name in site.cib.resources}
+    for constraint in site.cib.find("constraints/rsc_location"):
+        for name in (
+            _matches_by_scheduler(site).get(constraint, {})
+            if constraint.get("rsc-pattern")
+            else references(constraint)
+        ):
             for member in site.cib.members(name):
-                found[member.id].append(one)
-    return found
+                by_primitive[member.id].append(constraint)
+    return by_primitive
 
 
-def _scores(site: Site, constraint: Element) -> Iterator[Location]:
-    roles = (one.get("role", "").lower() for one in (constraint, *constraint.iter("resource_set")))
+def _scores_by_constraint(site: Site, constraint: Element) -> Iterator[Location]:
+    """Yield what `constraint` adds on each node, by its own score and by its rules."""
+    roles = (
+        element.get("role", "").lower()
+        for element in (constraint, *constraint.iter("resource_set"))
+    )
     promoted = any(role in PROMOTED for role in roles)
-    for node in _nodes(site):
+    for node in _all_nodes(site):
         if node.lower() == constraint.get("node", "").lower():
             yield Location(node, score(constraint.get("score")), promoted, constraint)
     for rule in map(site.cib.resolved, constraint.iterfind("rule")):
-        answers = _answers(site)
+        answers = _matches_by_scheduler(site)
         for_promoted = promoted or rule.get("role", "").lower() in PROMOTED
-        for node, points in answers.get(rule, dict.fromkeys(_nodes(site), 0)).items():
+        for node, points in answers.get(rule, dict.fromkeys(_all_nodes(site), 0)).items():
             yield Location(node, points, for_promoted, constraint, known=rule in answers)
 
 
-def _nodes(site: Site) -> list[str]:
+def _all_nodes(site: Site) -> list[str]:
     return [*site.cib.nodes] or site.nodes
 
 
 def _is_known(site: Site, rule: Element) -> bool:
     """Return whether a rule means the same for each resource, and the files have what it reads."""
     read = node_attributes.read_by(rule)
-    sources = {one.get("value-source", "literal") for one in rule.iter("expression")}
+    sources = {expression.get("value-source", "literal") for expression in rule.iter("expression")}
     if sources - {"literal"} or any("%" in name for name in read):
         return False
     return node_attributes.has_state(site) or read.isdisjoint(node_attributes.unknown(site))
 
 
 @once
-def _answers(site: Site) -> dict[Element, dict[str, int]]:
+def _matches_by_scheduler(site: Site) -> dict[Element, dict[str, int]]:
     """Return the nodes that each rule matches, and the resources that each pattern matches.
 
     The scheduler prints only sums. So each rule gets a resource of its own, and each pattern a
     node of its own, in a cluster in which nothing else has a score.
     """
-    given = site.cib.find("constraints/rsc_location")
-    every = (site.cib.resolved(rule) for one in given for rule in one.iterfind("rule"))
-    known = (rule for rule in dict.fromkeys(every) if _is_known(site, rule))
-    rules = {f"quorate-rule-{number}": rule for number, rule in enumerate(known)}
-    patterns = {f"quorate-{n}": one for n, one in enumerate(given) if one.get("rsc-pattern")}
+    locations = site.cib.find("constraints/rsc_location")
+    all_rules = (rule for location in locations for rule in location.iterfind("rule"))
+    distinct_rules = dict.fromkeys(map(site.cib.resolved, all_rules))
+    known_rules = (rule for rule in distinct_rules if _is_known(site, rule))
+    rules = {f"quorate-rule-{number}": rule for number, rule in enumerate(known_rules)}
+    patterns = {
+        f"quorate-{number}": location
+        for number, location in enumerate(locations)
+        if location.get("rsc-pattern")
+    }
     if not (rules or patterns):
         return {}
-    report = site.scores(_question(site, rules, patterns))
+    report = site.scores(_cib_for_matching(site, rules, patterns))
     answers = defaultdict[Element, dict[str, int]](dict, {rule: {} for rule in rules.values()})
     for weight in etree.fromstring(report).iter("node_weight"):
         name, node = weight.get("id", ""), weight.get("node", "")
@@ -153,29 +173,34 @@ def _answers(site: Site) -> dict[Element, dict[str, int]]:
     return answers
 
 
-def _question(site: Site, rules: dict[str, Element], patterns: dict[str, Element]) -> bytes:
+def _cib_for_matching(site: Site, rules: dict[str, Element], patterns: dict[str, Element]) -> bytes:
+    """Return a CIB with a resource for each of `rules`, and a node for each of `patterns`."""
     root = empty_cib()
     options, _, resources, section = root[0]
     off = dict.fromkeys(("symmetric-cluster", "stonith-enabled", "enable-startup-probes"), "false")
     name = site.options["cluster-name"].text
     add_set(options, "cluster_property_set", off | {"cluster-name": name})
-    for node in (*_nodes(site), *patterns):
-        add_node(site, root, node, _attributes(site, node))
-    tops = [one.get("id", "") for one in site.cib.find("resources/*") if one.tag != "template"]
-    for name in (*rules, *(tops if patterns else ())):
+    for node in (*_all_nodes(site), *patterns):
+        add_node(site, root, node, _attributes_for_rules(site, node))
+    top_ids = [
+        element.get("id", "")
+        for element in site.cib.find("resources/*")
+        if element.tag != "template"
+    ]
+    for name in (*rules, *(top_ids if patterns else ())):
         etree.SubElement(resources, "primitive", {"class": "lsb"}, id=name, type="none")
     for name, rule in rules.items():
-        own = etree.SubElement(section, "rsc_location", id=f"{name}-at", rsc=name)
-        own.append(deepcopy(rule))
-        own[0].attrib.pop("role", "")
-    for name, one in patterns.items():
-        pattern = {"rsc-pattern": one.get("rsc-pattern", "")}
+        location = etree.SubElement(section, "rsc_location", id=f"{name}-at", rsc=name)
+        location.append(deepcopy(rule))
+        location[0].attrib.pop("role", "")
+    for name, element in patterns.items():
+        pattern = {"rsc-pattern": element.get("rsc-pattern", "")}
         etree.SubElement(section, "rsc_location", pattern, id=f"{name}-at", node=name, score="1")
     return etree.tostring(root)
 
 
-def _attributes(site: Site, node: str) -> dict[str, str]:
-    known = site.cib.nodes[node].attributes.values() if node in site.cib.nodes else ()
-    return node_attributes.when_healthy(site) | {
-        v.name: v.text for v in known if v.name not in STATES
-    }
+def _attributes_for_rules(site: Site, node: str) -> dict[str, str]:
+    """Return the attributes of `node` that a rule may read, but none that stops all resources."""
+    stated = site.cib.nodes[node].attributes.values() if node in site.cib.nodes else ()
+    readable = {value.name: value.text for value in stated if value.name not in STATES}
+    return node_attributes.when_healthy(site) | readable

@@ -26,29 +26,31 @@ def has_state(site: Site) -> bool:
 def watchers(site: Site) -> dict[str, Resource]:
     """Return the resources that watch a network, by the attribute that each sets."""
     return {
-        one.params["name"].text or WATCHERS[one.type].format(one.params): one
-        for one in site.cib.of_type(*WATCHERS)
+        watcher.params["name"].text or WATCHERS[watcher.type].format(watcher.params): watcher
+        for watcher in site.cib.of_type(*WATCHERS)
     }
 
 
 @once
 def when_healthy(site: Site) -> dict[str, str]:
     """Return the attributes of a node with good replicas and good links."""
-    found = {f"master-{one.id}": "10000" for one in site.resources if one.is_promotable}
-    for name, one in watchers(site).items():
-        targets = len(one.params["host_list"].text.split()) or 1
-        usual = 1000 if one.type == "ifspeed" else 1
-        found[name] = str(targets * (one.params["multiplier"].number or usual))
-    for one in site.cib.of_type("drbd-attr"):
-        prefix = one.params["attr_name_prefix"].text or "drbd-promotion-score"
+    promotable = (resource for resource in site.resources if resource.is_promotable)
+    attributes = {f"master-{resource.id}": "10000" for resource in promotable}
+    for name, watcher in watchers(site).items():
+        targets = len(watcher.params["host_list"].text.split()) or 1
+        default_multiplier = 1000 if watcher.type == "ifspeed" else 1
+        multiplier = watcher.params["multiplier"].number or default_multiplier
+        attributes[name] = str(targets * multiplier)
+    for scorer in site.cib.of_type("drbd-attr"):
+        prefix = scorer.params["attr_name_prefix"].text or "drbd-promotion-score"
         read = (name for rule in site.cib.find("constraints//rule") for name in read_by(rule))
-        found |= {name: "10000" for name in read if name.startswith(f"{prefix}-")}
-    return found
+        attributes |= {name: "10000" for name in read if name.startswith(f"{prefix}-")}
+    return attributes
 
 
 def read_by(rule: Element) -> set[str]:
     """Return the node attributes that a rule reads."""
-    names = {one.get("attribute", "") for one in rule.iter("expression")}
+    names = {expression.get("attribute", "") for expression in rule.iter("expression")}
     return {*names, rule.get("score-attribute", "")} - {""}
 
 

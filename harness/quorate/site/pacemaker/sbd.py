@@ -13,17 +13,17 @@ from quorate.survival.fence_setup import trusts_watchdog
 @once
 def settings(site: Site) -> list[Values]:
     """Return the settings in each copy of /etc/default/sbd. The last line of a name counts."""
-    found = []
+    copies = []
     for source in site.files.of("sbd"):
         lines = source.matches(r"(?:export +)?(SBD_\w+)=(.*)")
         values = [Value(line[1], line[2].strip("\"' "), place) for place, line in lines]
-        found.append(Values(Place(source.name), reversed(values)))
-    return found
+        copies.append(Values(Place(source.name), reversed(values)))
+    return copies
 
 
 def watchdog_timeouts(site: Site) -> list[tuple[Place, float]]:
     """Return the watchdog's timeout in seconds: on each disk, or else in each copy of the file."""
-    values = on_disks(site, "watchdog") or [one["SBD_WATCHDOG_TIMEOUT"] for one in settings(site)]
+    values = on_disks(site, "watchdog") or [copy["SBD_WATCHDOG_TIMEOUT"] for copy in settings(site)]
     return [(value.place, value.seconds(5)) for value in values]
 
 
@@ -39,44 +39,52 @@ def msgwait_s(site: Site, device: Resource) -> int:
 
 
 def on_disks(site: Site, timeout: str) -> list[Value]:
-    """Return a timeout in the header of each disk that was read."""
+    """Return a `timeout`, such as `msgwait`, from the header of each disk that was read."""
     headers = {
-        disk: one for own in site.running.values() for disk, one in own.sbd_disks.items() if one
+        disk: disk_header
+        for running in site.running.values()
+        for disk, disk_header in running.sbd_disks.items()
+        if disk_header
     }
     return [header[timeout] for header in headers.values() if header[timeout]]
 
 
 def settings_on(site: Site, node: str) -> Values:
     """Return the settings in the file of a node that was read."""
-    own = (one for one in settings(site) if one.place.file.startswith(site.running[node].folder))
-    return next(own, Values(site.running[node].place("daemons")))
+    copies = (
+        copy for copy in settings(site) if copy.place.file.startswith(site.running[node].folder)
+    )
+    return next(copies, Values(site.running[node].place("daemons")))
 
 
 def options_on(site: Site, node: str) -> Value:
     """Return SBD_OPTS in a node's own file."""
-    own = (one for one in settings(site) if site.owner_of(one.place.file) == node)
-    return next(own, Values(site.options.place))["SBD_OPTS"]
+    copies = (copy for copy in settings(site) if site.owner_of(copy.place.file) == node)
+    return next(copies, Values(site.options.place))["SBD_OPTS"]
 
 
 def running_options(site: Site, node: str) -> Value:
     """Return the name that a node's SBD runs with, as an option; if that is unknown, SBD_OPTS."""
     lines = site.running[node].lines("sbd-slots", r"-n \S+") if node in site.running else ()
-    return next((Value("SBD_OPTS", one[0], place) for place, one in lines), options_on(site, node))
+    return next(
+        (Value("SBD_OPTS", line[0], place) for place, line in lines), options_on(site, node)
+    )
 
 
 def is_used(site: Site) -> bool:
     """Return whether the cluster's fencing relies on SBD."""
-    by_disk = any(one.is_fence_device and "sbd" in one.type for one in site.resources)
+    by_disk = any(
+        resource.is_fence_device and "sbd" in resource.type for resource in site.resources
+    )
     return not site.options["stonith-enabled"].off and (by_disk or is_trusted(site))
 
 
 def disks(site: Site, node: str) -> list[str]:
-    """Return the disks that SBD and its fence devices use on a node that was read."""
-    devices = (one.params for one in site.resources if one.is_fence_device and "sbd" in one.type)
-    values = [
-        settings_on(site, node)["SBD_DEVICE"],
-        *(p["devices"] or p["sbd_device"] for p in devices),
-    ]
+    """Return the disks that SBD and its fence devices use on `node`, which was read."""
+    devices = (resource for resource in site.resources if resource.is_fence_device)
+    parameters = (device.params for device in devices if "sbd" in device.type)
+    values = [settings_on(site, node)["SBD_DEVICE"]]
+    values += [params["devices"] or params["sbd_device"] for params in parameters]
     paths = (path for value in values for path in re.findall(r"/[^\s;,]+", value.text))
     return [*dict.fromkeys(paths)] if is_used(site) else []
 

@@ -28,8 +28,8 @@ def prepared(site: Site, *, with_state: bool = True) -> bytes:
     """
     root = deepcopy(site.cib.root)
     root.attrib.update({"validate-with": "none", "epoch": "1", "admin_epoch": "0"})
-    own = tuple(map(score, root.get("crm_feature_set", "9").split(".")))
-    root.set("crm_feature_set", ".".join(map(str, min(own, FEATURES))))
+    features = tuple(map(score, root.get("crm_feature_set", "9").split(".")))
+    root.set("crm_feature_set", ".".join(map(str, min(features, FEATURES))))
     modernize(site, root)
     for section in root.iterfind("configuration/constraints"):
         for constraint in [*section]:
@@ -46,13 +46,14 @@ def prepared(site: Site, *, with_state: bool = True) -> bytes:
 
 
 def _set_options(site: Site, root: Element) -> None:
+    """Write the options of `site` into `root` so that each version of the scheduler agrees."""
     for name, value in site.options.items():  # versions differ in which of two sets wins
         for pair in root.iterfind("configuration/crm_config/*/nvpair"):
             if pair.get("name") == name and pair.find("../rule") is None:
                 pair.set("value", value.text)
     if sbd.is_trusted(site):
         set_option(root, "have-watchdog", "true")
-    elif not (site.cib.whole or any(one.is_fence_device for one in site.resources)):
+    elif not (site.cib.whole or any(resource.is_fence_device for resource in site.resources)):
         set_option(root, "stonith-enabled", "false")  # else Pacemaker would start nothing
 
 
@@ -73,25 +74,28 @@ def modernize(site: Site, root: Element) -> None:
                 configuration.findall(kind)[0], "meta_attributes", {new: site.options[name].text}
             )
     for path, (name, value) in FORMER.items():
-        for one in configuration.iterfind(path):
-            one.set(name, value)
+        for element in configuration.iterfind(path):
+            element.set(name, value)
 
 
 def _modernize_state(site: Site, state: Element) -> None:
-    """Pacemaker 3 writes times for words. Pacemaker 1.0 numbered the copies of each clone."""
+    """Rewrite a <node_state> in the form of Pacemaker 2.1.
+
+    Pacemaker 3 writes times for words. Pacemaker 1.0 numbered the copies of each clone.
+    """
     for name, words in {"in_ccm": ("false", "true"), "crmd": ("offline", "online")}.items():
         value = state.get(name, "")
         state.set(name, words[value != "0"] if value.isdecimal() else value or words[0])
 
     def plain(name: str) -> str:
         base = name.partition(":")[0]
-        own = site.cib.resources.get(base.removeprefix("master-"))
-        return base if own and not own.meta["globally-unique"].on else name
+        resource = site.cib.resources.get(base.removeprefix("master-"))
+        return base if resource and not resource.meta["globally-unique"].on else name
 
     for pair in state.iter("nvpair"):
         pair.set("name", plain(pair.get("name", "")))
     for histories in state.findall("lrm/lrm_resources"):
-        longest = {plain(one.get("id", "")): one for one in sorted(histories, key=len)}
+        longest = {plain(entry.get("id", "")): entry for entry in sorted(histories, key=len)}
         histories.clear()
         for name, history in longest.items():
             history.set("id", name)
@@ -107,7 +111,9 @@ def _boot(site: Site, root: Element) -> None:
     for name in site.nodes:
         add_node(site, root, name, node_attributes.when_healthy(site))
     tickets = etree.SubElement(status, "tickets")
-    for name in {one.get("ticket", "") for one in site.cib.find("constraints/rsc_ticket")}:
+    for name in {
+        constraint.get("ticket", "") for constraint in site.cib.find("constraints/rsc_ticket")
+    }:
         etree.SubElement(tickets, "ticket_state", id=name, granted="true")
     for rule in root.findall("configuration/constraints/rsc_location/rule"):
         if node_attributes.read_by(rule) & node_attributes.unknown(site):
@@ -134,11 +140,11 @@ def add_node(site: Site, root: Element, name: str, attributes: dict[str, str]) -
     """Add a node that is online."""
     names = {"id": site.cib.nodes[name].id if name in site.cib.nodes else name, "uname": name}
     nodes = root.findall("configuration/nodes")[0]
-    if all(one.get("uname") != name for one in nodes):
+    if all(node.get("uname") != name for node in nodes):
         etree.SubElement(nodes, "node", names)
     state = etree.SubElement(root.findall("status")[0], "node_state", names | ONLINE)
-    passing = etree.SubElement(state, "transient_attributes", id=names["id"])
-    add_set(passing, "instance_attributes", attributes)
+    transient = etree.SubElement(state, "transient_attributes", id=names["id"])
+    add_set(transient, "instance_attributes", attributes)
 
 
 def set_option(root: Element, name: str, value: str) -> None:

@@ -32,35 +32,45 @@ ALLOWED: dict[str, dict[str, str | tuple[str, str]]] = {
 
 def wrong_values(site: Site) -> Iterator[tuple[Place, str]]:
     """Yield each attribute with a value that no schema allows. crmsh and pcs put its case right."""
-    as_xml = {source.name for source in site.files.of("cib")}
+    xml_files = {source.name for source in site.files.of("cib")}
     for path, attributes in ALLOWED.items():
         for element in site.cib.find(path):
+            place = site.cib.at(element)
+            flags = re.NOFLAG if place.file in xml_files else re.IGNORECASE
             for name in attributes.keys() & set(map(str, element.attrib)):
-                allowed, place = attributes[name], site.cib.at(element)
-                pattern, said = allowed if isinstance(allowed, tuple) else (allowed, "")
-                flags = re.NOFLAG if place.file in as_xml else re.IGNORECASE
+                pattern, description = _pattern_and_description(attributes[name])
                 if not re.fullmatch(pattern, element.get(name, ""), flags):
-                    yield place, f"{name} must be {said or pattern.replace('|', ' or ')}"
-    for one in site.resources:
-        if one.standard == "ocf" and one.agent.count(":") < 2:
-            yield (
-                one.place,
-                f"the agent of {one.id} must have a provider, as in ocf:heartbeat:Dummy",
-            )
+                    yield place, f"{name} must be {description}"
+    for resource in site.resources:
+        if resource.standard == "ocf" and resource.agent.count(":") < 2:
+            text = f"the agent of {resource.id} must have a provider, as in ocf:heartbeat:Dummy"
+            yield resource.place, text
+
+
+def _pattern_and_description(allowed: str | tuple[str, str]) -> tuple[str, str]:
+    """Return both for an entry of `ALLOWED`. A list of words describes itself."""
+    return allowed if isinstance(allowed, tuple) else (allowed, allowed.replace("|", " or "))
 
 
 def wrong_names(site: Site) -> Iterator[tuple[Place, str]]:
     """Yield each unknown name and each id that is taken. A post's writer may have changed them."""
-    for source in (one for one in site.files.of("cib") if not one.is_post):
+    for source in site.files.of("cib"):
+        if source.is_post:
+            continue
         with suppress(Unreadable):  # `not-understood` has it
             for top in xml.parse_all(source):
                 for element, why in cib_schema.refusals(top):
                     yield xml.place_of(source.name, element), why
+    yield from _repeated_ids(site)
+
+
+def _repeated_ids(site: Site) -> Iterator[tuple[Place, str]]:
+    """Yield each statement outside of XML files whose id an earlier one has."""
+    xml_files = {source.name for source in site.files.of("cib")}
     seen: set[str | None] = set()
-    for one in (
-        e for tag in ("resources", "constraints", "tags") for e in site.cib.find(f"{tag}/*")
-    ):
-        place = site.cib.at(one)
-        if one.get("id") in seen and all(x.name != place.file for x in site.files.of("cib")):
-            yield place, f"an earlier statement has the id {one.get('id')}; give it its own"
-        seen.add(one.get("id"))
+    for section in ("resources", "constraints", "tags"):
+        for element in site.cib.find(f"{section}/*"):
+            name, place = element.get("id"), site.cib.at(element)
+            if name in seen and place.file not in xml_files:
+                yield place, f"an earlier statement has the id {name}; give it its own"
+            seen.add(name)

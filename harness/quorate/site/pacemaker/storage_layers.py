@@ -10,21 +10,20 @@ NETWORK_FILE_SYSTEMS = ("nfs", "nfs4", "cifs", "smbfs")
 
 
 def below(site: Site, user: Resource) -> list[Resource]:
-    """Return the storage of a resource from the top down. Of a VM, that of its first disk.
+    """Return the storage of `user` from the top down. Of a VM, that of its first disk.
 
     Paths tell where the files have them, and else the constraints.
     """
     if user.params["fstype"].is_(*NETWORK_FILE_SYSTEMS):
         return []
-    found = _lower(user, storage_dependencies.providers(site, device_of(site, user))) or _tied_to(
-        site, user
-    )
-    return [found[0], *below(site, found[0])] if found else []
+    by_path = _lower_layers(user, storage_dependencies.providers(site, device_of(site, user)))
+    candidates = by_path or _storage_by_constraints(site, user)
+    return [candidates[0], *below(site, candidates[0])] if candidates else []
 
 
 def replica_of(site: Site, user: Resource) -> Resource | None:
     """Return the DRBD resource that has the data of a resource."""
-    return next((one for one in below(site, user) if one.type == "drbd"), None)
+    return next((layer for layer in below(site, user) if layer.type == "drbd"), None)
 
 
 def device_of(site: Site, user: Resource) -> str:
@@ -33,23 +32,28 @@ def device_of(site: Site, user: Resource) -> str:
     return next(iter(definition.disks), "") if definition else user.params["device"].text
 
 
-def _lower(user: Resource, others: list[Resource]) -> list[Resource]:
-    own = HEIGHT.get(user.type, len(HEIGHT))
-    return [one for one in others if HEIGHT.get(one.type, own) < own]
+def _lower_layers(user: Resource, others: list[Resource]) -> list[Resource]:
+    """Return which of `others` are storage that `user` can lie on."""
+    height = HEIGHT.get(user.type, len(HEIGHT))
+    return [other for other in others if HEIGHT.get(other.type, height) < height]
 
 
-def _tied_to(site: Site, user: Resource) -> list[Resource]:
-    """Return the top of each stack that it runs with, or else that it starts after."""
+def _storage_by_constraints(site: Site, user: Resource) -> list[Resource]:
+    """Return the top of each stack of storage that `user` runs with, starts after, or opens."""
     constraints, resources = site.constraints, site.cib.resources
-    placed = _lower(user, [resources[end.id] for end in constraints.colocations.leaders(user.id)])
-    ordered = _lower(user, [resources[end.id] for end in constraints.firm_orders.leaders(user.id)])
+    placed = _lower_layers(
+        user, [resources[end.id] for end in constraints.colocations.leaders(user.id)]
+    )
+    ordered = _lower_layers(
+        user, [resources[end.id] for end in constraints.firm_orders.leaders(user.id)]
+    )
     opened = [
-        one
+        provider
         for path in storage_dependencies.paths(site, user)
-        for one in storage_dependencies.providers(site, path)
+        for provider in storage_dependencies.providers(site, path)
     ]
-    found = [*dict.fromkeys(placed + ordered + _lower(user, opened))]
-    covered = {lower for one in found for lower in below(site, one)}
-    tops = [one for one in found if one not in covered]
+    layers = [*dict.fromkeys(placed + ordered + _lower_layers(user, opened))]
+    covered = {lower for layer in layers for lower in below(site, layer)}
+    tops = [layer for layer in layers if layer not in covered]
     # A file system beside a block device has only the VM's definition.
-    return sorted(tops, key=lambda one: (one not in placed, HEIGHT[one.type]))
+    return sorted(tops, key=lambda top: (top not in placed, HEIGHT[top.type]))
