@@ -29,7 +29,7 @@ done; echo "$text"; }}; exit ${{PIPESTATUS[0]}}"""
 
 
 def switches(site: Site, device: Resource, node: str) -> bool:
-    """Return whether a device is known to switch the power of a node off and on."""
+    """Return whether `device` is known to switch the power of `node` off and on."""
     if not device.type.startswith("fence_") or NO_SWITCH.search(device.type):
         return False
     if fence_device.is_for_one_machine(device):
@@ -45,34 +45,34 @@ def account(device: Resource) -> str:
 
 
 def status(site: Site, device: Resource, node: str) -> str:
-    """Return the question for a node's power, or else for the health of the device."""
+    """Return a command that asks for the power of `node`, or else for the health of `device`."""
     if switches(site, device, node):
         return without_secrets(device, call(device, node, "status"))
     return without_secrets(device, f"stonith_admin --query {shlex.quote(device.id)}")
 
 
 def call(device: Resource, node: str, action: Action) -> str:
-    """Return a call of the agent, with its parameters on standard input."""
+    """Return a command that calls the agent of `device`, with its parameters on standard input."""
     names = shlex.join(name for name in device.params if not NOT_PASSED.fullmatch(name))
-    value, fixed = _value(device), [f"action={action}"]
+    value, arguments = _print_parameter(device), [f"action={action}"]
     argument = device.params["pcmk_host_argument"].text or "plug"
     if argument != "none" and not fence_device.is_for_one_machine(device):
-        fixed.append(f"{argument}={fence_device.host_map(device).get(node.lower(), node)}")
+        arguments.append(f"{argument}={fence_device.host_map(device).get(node.lower(), node)}")
     # An agent with a missing address would switch its default device.
-    read = f'for p in {names}; do v=$({value}) || exit 1; echo "$p=$v"; done'
-    given = f'printf "%s\\n" {shlex.join(fixed)} "$given"'
-    return f"given=$({read}) && {given} | {AS_FENCER} {shlex.quote(device.type)}"
+    read_parameters = f'for p in {names}; do v=$({value}) || exit 1; echo "$p=$v"; done'
+    print_input = f'printf "%s\\n" {shlex.join(arguments)} "$given"'
+    return f"given=$({read_parameters}) && {print_input} | {AS_FENCER} {shlex.quote(device.type)}"
 
 
 def without_secrets(device: Resource, command: str) -> str:
-    """Return a command whose output has no password of a device. An agent may quote it."""
-    secret = (key for key, value in device.params.items() if MASK in value.text)
-    words = {"names": shlex.join(secret), "value": _value(device), "mask": MASK}
+    """Return `command` with the passwords of `device` masked in its output."""
+    secret_names = (key for key, value in device.params.items() if MASK in value.text)
+    words = {"names": shlex.join(secret_names), "value": _print_parameter(device), "mask": MASK}
     return WITHOUT_SECRETS.format(call=command, **words)
 
 
-def _value(device: Resource) -> str:
-    """Return a command that prints the parameter `$p`."""
+def _print_parameter(device: Resource) -> str:
+    """Return a command that prints the parameter `$p` of `device`."""
     resource = shlex.quote(device.id)
     get = f"crm_resource -r {resource} -g $p"
     return f"exec 2>/dev/null; cat {SECRETS}/{resource}/$p || {get} || CIB_file={SAVED_CIB} {get}"

@@ -41,7 +41,10 @@ PRETEND = ("null", "fence_dummy")
 
 
 def delay_s(device: Resource, node: str) -> float:
-    """Return the fixed delay before a node is fenced."""
+    """Return the fixed delay before `device` fences `node`.
+
+    pcmk_delay_base may have a delay for each node, as in `east:0s;west:15s`.
+    """
     base = device.params["pcmk_delay_base"]
     if ":" in base.text:
         by_node = dict(re.findall(r"([^\s;:]+):([^\s;]+)", base.text.lower()))
@@ -50,6 +53,9 @@ def delay_s(device: Resource, node: str) -> float:
 
 
 def longest_delay_s(device: Resource, node: str) -> float:
-    """Return the delay with all of its random part. pcmk_delay_max includes pcmk_delay_base."""
-    most_s = device.params["pcmk_delay_max"].seconds()
-    return device.params["delay"].seconds() + most_s if most_s else delay_s(device, node)
+    """Return the longest delay before `device` fences `node`, with all of its random part.
+
+    pcmk_delay_max includes pcmk_delay_base.
+    """
+    maximum_s = device.params["pcmk_delay_max"].seconds()
+    return device.params["delay"].seconds() + maximum_s if maximum_s else delay_s(device, node)

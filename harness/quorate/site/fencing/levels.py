@@ -19,29 +19,37 @@ from quorate.survival.fencing import Defect, Fencing
 
 @once
 def _setup(site: Site) -> FenceSetup[Resource]:
+    """Return all that decides a fencing in `site`, in the form that `survival/` reads."""
+    attributes = {
+        name: {value.name: value.text for value in node.attributes.values()}
+        for name, node in site.cib.nodes.items()
+    }
+    ring_addresses = {
+        name_of(node): [address.value for address in addresses(node)]
+        for node in site.corosync.nodes
+    }
     return FenceSetup(
         nodes=site.nodes,
-        configured=[one for one in site.resources if one.is_fence_device],
+        configured=[resource for resource in site.resources if resource.is_fence_device],
         levels=site.cib.find("fencing-topology/*"),
         option=lambda name: site.options[name].text,
         ban=partial(locations.ban, site),
-        attributes={
-            name: {value.name: value.text for value in node.attributes.values()}
-            for name, node in site.cib.nodes.items()
-        },
-        addresses={name_of(n): [one.value for one in addresses(n)] for n in site.corosync.nodes},
+        attributes=attributes,
+        addresses=ring_addresses,
         sbd_options=lambda node: sbd.running_options(site, node).text,
         has_sure_names=has_sure_names(site),
-        place=partial(_place, site),
+        place=partial(_place_of_setting, site),
     )
 
 
-def _place(site: Site, owner: Resource | Element | None, setting: str) -> Place:
+def _place_of_setting(site: Site, owner: Resource | Element | None, setting: str) -> Place:
+    """Return the line of a device's `setting`, of a level, or for None of the cluster's options."""
     if owner is None:
         return site.options.place
     if not isinstance(owner, Resource):
         return site.cib.at(owner)
-    return (owner.meta if setting == "target-role" else owner.params)[setting].place
+    settings = owner.meta if setting == "target-role" else owner.params
+    return settings[setting].place
 
 
 def is_on(site: Site) -> bool:
@@ -61,8 +69,8 @@ def by_watchdog(site: Site) -> bool:
 
 def has_sure_names(site: Site) -> bool:
     """Return whether the files have Pacemaker's own names for the nodes."""
-    named = [one["name"].value for one in site.corosync.nodes]
-    return bool(site.cib.nodes) or site.nodes == named
+    corosync_names = [node["name"].value for node in site.corosync.nodes]
+    return bool(site.cib.nodes) or site.nodes == corosync_names
 
 
 def accepts(site: Site, device: Resource, node: str) -> bool:
@@ -119,33 +127,45 @@ def of_each(site: Site) -> dict[str, Fencing[Resource]]:
 
 
 def of(site: Site, node: str, online: Collection[str]) -> Fencing[Resource]:
-    """Return how a node is fenced by those that are online."""
-    return rules.fencing_of(_setup(site), node, online, partial(_seen, site, node))
+    """Return how `node` is fenced by the nodes that are `online`."""
+    return rules.fencing_of(_setup(site), node, online, partial(_observed_defects, site, node))
 
 
-def _seen(site: Site, node: str, device: Resource, able: list[str]) -> list[Defect]:
-    """Return what the nodes that may use a device lack for it, or else what it has told them."""
-    own = site.running.get(node) if "sbd" in device.type else None
-    if own and "sbd-slots" in own.outputs and not any(own.lines("sbd-slots", "watches")):
-        return [Defect("other", own.place("sbd-slots"), f"SBD on {node} watches no disk")]
-    answers = fence_status.refusals(site, device.id, node, able)
-    refusals = (Defect("no status", a.place, fence_status.complaint(site, a)) for a in answers)
-    return [*_lacking(site, device, able)] or [*refusals]
+def _observed_defects(site: Site, node: str, device: Resource, able: list[str]) -> list[Defect]:
+    """Return what the running nodes have shown against fencing `node` with `device`.
+
+    `able` are the nodes that may use the device. What they lack comes before its answers to them.
+    """
+    victim = site.running.get(node)
+    if "sbd" in device.type and victim and "sbd-slots" in victim.outputs:
+        watches_disk = any(victim.lines("sbd-slots", "watches"))
+        if not watches_disk:
+            return [Defect("other", victim.place("sbd-slots"), f"SBD on {node} watches no disk")]
+    if lacks := [*_missing_parts(site, device, able)]:
+        return lacks
+    return [
+        Defect("no status", answer.place, fence_status.complaint(site, answer))
+        for answer in fence_status.refusals(site, device.id, node, able)
+    ]
 
 
-def _lacking(site: Site, device: Resource, able: list[str]) -> Iterator[Defect]:
-    name, params = device.id, device.params
-    missing = [unmet_requirements.every(site).get((device, other)) for other in able]
-    if able and all(missing):
-        yield from (Defect("not installed", own[0].place, own[0].why) for own in missing if own)
-    if "sbd" in device.type:
-        yield from _of_sbd_disks(site, device, able)
-    if "sbd" in device.type and not (params["devices"] or params["sbd_device"]):
-        without = (one for one in sbd.settings(site) if not one["SBD_DEVICE"])
-        yield from (Defect("other", one.place, f"{name} has no SBD_DEVICE") for one in without)
+def _missing_parts(site: Site, device: Resource, able: list[str]) -> Iterator[Defect]:
+    """Yield what all nodes in `able` lack for `device`: its agent, a file, or SBD's disks."""
+    lacks_by_node = [unmet_requirements.every(site).get((device, node), []) for node in able]
+    if all(lacks_by_node):
+        for first_lack, *_ in lacks_by_node:
+            yield Defect("not installed", first_lack.place, first_lack.why)
+    if "sbd" not in device.type:
+        return
+    yield from _sbd_disk_defects(site, device, able)
+    if not (device.params["devices"] or device.params["sbd_device"]):
+        for settings in sbd.settings(site):
+            if not settings["SBD_DEVICE"]:
+                yield Defect("other", settings.place, f"{device.id} has no SBD_DEVICE")
 
 
-def _of_sbd_disks(site: Site, device: Resource, able: list[str]) -> Iterator[Defect]:
+def _sbd_disk_defects(site: Site, device: Resource, able: list[str]) -> Iterator[Defect]:
+    """Yield a defect if SBD's disks cannot be read, or their msgwait outlasts the timeout."""
     if able and all(sbd.cannot_write(site, node) for node in able):
         text = f"{' and '.join(able)} cannot read enough of SBD's disks"
         yield Defect("no disk", site.running[able[0]].place("sbd-dump"), text)
@@ -169,4 +189,6 @@ def is_doubtful(site: Site, device: Resource, node: str) -> bool:
 
 def as_services(site: Site) -> list[Resource]:
     """Return the resources with a fence agent that lack the class `stonith`."""
-    return [one for one in site.resources if one.agent.startswith("ocf:heartbeat:fence_")]
+    return [
+        resource for resource in site.resources if resource.agent.startswith("ocf:heartbeat:fence_")
+    ]

@@ -38,71 +38,84 @@ class Attempt(NamedTuple):
 
 @once
 def answers(site: Site) -> dict[tuple[str, str, str], Answer]:
-    """Return each by its device, its target and the node that asked."""
-    found = {}
-    for node, own in site.running.items():
-        for place, line in own.lines("fence-status", r"([^\t]+)\t([^\t]+)\t(\d+)\t?(.*)"):
-            said = message(line[4].replace("\t", "\n"))
-            found[line[1], line[2], node] = Answer(
-                line[1], line[2], node, int(line[3]), said, place
-            )
-    return found
+    """Return each answer of a fence device, by the device, its target and the node that asked."""
+    by_question = {}
+    for asker, running in site.running.items():
+        for place, line in running.lines("fence-status", r"([^\t]+)\t([^\t]+)\t(\d+)\t?(.*)"):
+            device, target, code, output = line.groups()
+            text = message(output.replace("\t", "\n"))
+            answer = Answer(device, target, asker, int(code), text, place)
+            by_question[device, target, asker] = answer
+    return by_question
 
 
 def message(output: str) -> str:
-    """Return an agent's last lines, without their times."""
+    """Return the last two lines of an agent's `output`, without their times and secrets."""
     lines = (re.sub(r"^[\d ,:-]*(ERROR: )?", "", line) for line in output.splitlines())
-    return masked(" ".join([*dict.fromkeys(filter(None, lines))][-2:])) or "no message"
+    distinct_lines = [*dict.fromkeys(filter(None, lines))]
+    return masked(" ".join(distinct_lines[-2:])) or "no message"
 
 
 def complaint(site: Site, answer: Answer) -> str:
-    """Return why an answer shows that the node could not fence, or ""."""
-    device, target, asker, code, said, _ = answer
-    if not is_status(code, said):
-        return f"{device} gives {asker} no status of {target} ({said})" * (code not in TOO_SLOW)
-    is_wrong = code == OFF and _is_up(site, target)
-    return f"{device} tells {asker} that {target} is off, but it runs" * is_wrong
+    """Return why `answer` shows that the node which asked could not fence, or ""."""
+    device, target, asker, code, text, _ = answer
+    if code in TOO_SLOW:
+        return ""
+    if not is_status(code, text):
+        return f"{device} gives {asker} no status of {target} ({text})"
+    if code == OFF and _is_up(site, target):
+        return f"{device} tells {asker} that {target} is off, but it runs"
+    return ""
 
 
-def is_status(code: int, said: str) -> bool:
+def is_status(code: int, text: str) -> bool:
     """Return whether an agent has told the power. 2 is also Python's status for a bad call."""
-    return code == ON or (code == OFF and said.lower().endswith("off"))
+    return code == ON or (code == OFF and text.lower().endswith("off"))
 
 
 def _is_up(site: Site, node: str) -> bool:
-    states = (one for one in site.cib.root.iterfind("status/*") if one.get("uname") == node)
-    return node in site.running or any(one.get("join") == "member" for one in states)
+    """Return whether `node` was read, or is a member by the CIB's status."""
+    states = (state for state in site.cib.root.iterfind("status/*") if state.get("uname") == node)
+    return node in site.running or any(state.get("join") == "member" for state in states)
 
 
 def refusals(site: Site, device: str, target: str, able: Collection[str]) -> list[Answer]:
-    """Return the answers of some nodes, if none of them can use a device. Pacemaker tries each."""
+    """Return the answers of `device` to the nodes in `able`, if it has refused all of them.
+
+    Pacemaker tries each node, so one that can use the device is enough.
+    """
     heard = [answers(site).get((device, target, node)) for node in able]
-    bad = [one for one in heard if one and complaint(site, one)]
-    return bad if len(bad) == len(heard) else []
+    refused = [answer for answer in heard if answer and complaint(site, answer)]
+    return refused if len(refused) == len(heard) else []
 
 
 def is_in_doubt(site: Site, device: str, target: str, able: Collection[str]) -> bool:
-    """Return whether a device has failed on all of some nodes, or has left them without answer."""
+    """Return whether `device` has failed all nodes in `able`, or so has `target`'s last fencing."""
 
     def doubts(node: str) -> bool:
         answer = answers(site).get((device, target, node))
         return (device, node) in site.cib.failed or bool(answer and answer.code != ON)
 
-    last = last_attempts(site).get(target)
-    return bool(able and all(map(doubts, able))) or bool(last and not last.has_worked)
+    last_attempt = last_attempts(site).get(target)
+    return bool(able and all(map(doubts, able))) or bool(
+        last_attempt and not last_attempt.has_worked
+    )
 
 
 @once
 def last_attempts(site: Site) -> dict[str, Attempt]:
     """Return the last fencing of each node. Pacemaker forgets them when all nodes have stopped."""
     # Each node has the whole history, in its own time zone.
-    longest = max(([*_attempts(own)] for own in site.running.values()), key=len, default=[])
-    return {one.target: one for one in sorted(longest, key=lambda a: (a.when, a.has_worked))}
+    histories = ([*_finished_attempts(running)] for running in site.running.values())
+    longest = max(histories, key=len, default=[])
+    in_order = sorted(longest, key=lambda attempt: (attempt.when, attempt.has_worked))
+    return {attempt.target: attempt for attempt in in_order}
 
 
-def _attempts(own: Running) -> Iterator[Attempt]:
-    for place, line in own.lines("fencings", r"\s*<fence_event (.*)"):
-        has = dict(re.findall(r'([\w-]+)="([^"]*)"', line[1]))
-        if has.get("action") != "on" and has.get("status") in ("success", "failed"):
-            when = has.get("completed", "")[:19]
-            yield Attempt(has.get("target", ""), when, has["status"] == "success", place)
+def _finished_attempts(running: Running) -> Iterator[Attempt]:
+    """Yield the fencings in a node's history that have ended. An unfencing is none."""
+    for place, line in running.lines("fencings", r"\s*<fence_event (.*)"):
+        event = dict(re.findall(r'([\w-]+)="([^"]*)"', line[1]))
+        if event.get("action") != "on" and event.get("status") in ("success", "failed"):
+            when = event.get("completed", "")[:19]
+            yield Attempt(event.get("target", ""), when, event["status"] == "success", place)
