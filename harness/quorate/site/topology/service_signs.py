@@ -24,14 +24,19 @@ UNIT_TYPES = (".service", ".socket", ".mount", ".timer", ".path", ".target")
 
 
 def signs_of(site: Site, resource: Resource) -> list[str]:
-    """Return the signs of a resource and of all that it must run with. A clone has none."""
+    """Return the signs of `resource` and of all that it must run with. A clone has none."""
+    if resource.is_clone:
+        return []
     leaders = site.constraints.firm_colocations.leaders(resource.id)
-    parts = [] if resource.is_clone else [resource, *(site.cib.resources[e.id] for e in leaders)]
-    signs = (sign for part in reversed(parts) if not part.is_clone for sign in _signs(part))
+    parts = [resource, *(site.cib.resources[end.id] for end in leaders)]
+    signs = (
+        sign for part in reversed(parts) if not part.is_clone for sign in _signs_by_agent(part)
+    )
     return [sign for sign in dict.fromkeys(signs) if re.fullmatch(SIGN, sign)]
 
 
-def _signs(resource: Resource) -> Iterator[str]:
+def _signs_by_agent(resource: Resource) -> Iterator[str]:
+    """Yield the address, mount, unit or pid file that `resource` has where it runs."""
     agent, params = resource.type, resource.params
     # With `lvs_support`, a stop moves the address to the loopback interface.
     if agent in ADDRESSES and not params["lvs_support"].on:

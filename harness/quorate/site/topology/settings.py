@@ -51,75 +51,88 @@ ACTIONS = {
     "ping": ("start", "monitor"),
     "fence": ("monitor",),
 }
-TIMEOUTS = {f"operations.{of}_{one}_timeout_s": (of, one) for of in ACTIONS for one in ACTIONS[of]}
+"""The operations of each kind of resource whose timeouts a plan has."""
+TIMEOUTS = {
+    f"operations.{kind}_{action}_timeout_s": (kind, action)
+    for kind, actions in ACTIONS.items()
+    for action in actions
+}
 INTERVALS = {
-    **{f"operations.{of}_monitor_s": (of, False) for of in ("guest", "ping", "fence")},
+    **{f"operations.{kind}_monitor_s": (kind, False) for kind in ("guest", "ping", "fence")},
     "operations.drbd_monitor_promoted_s": ("drbd", True),
     "operations.drbd_monitor_unpromoted_s": ("drbd", False),
 }
+"""For each key: the kind of resource, and whether the monitor is that of the promoted role."""
 
 
 def stated_in(site: Site) -> dict[str, Any]:
     """Return the settings by their dotted keys. Where resources differ, the largest counts."""
-    found: dict[str, Any] = {}
-    for key, value in (*_options(site), *_operations(site)):
-        found[key] = max(found.get(key, value), value)
-    return found
+    largest: dict[str, Any] = {}
+    for key, value in (*_option_values(site), *_operation_values(site)):
+        largest[key] = max(largest.get(key, value), value)
+    return largest
 
 
 def values_in(site: Site) -> dict[str, tuple[Setting, ...]]:
     """Return each value of each setting. A program whose files are missing has none."""
-    lacking = {
+    without_file = {
         *(() if site.corosyncs else TOTEM),
         *(() if replication.links(site) else DRBD),
     }
-    found: dict[str, dict[Setting, None]] = {}
-    for key, value in (*_options(site), *_operations(site), *_unchangeable(site)):
-        if key not in lacking:
-            found.setdefault(key, {})[value] = None
-    return {key: tuple(values) for key, values in found.items()}
+    distinct: dict[str, dict[Setting, None]] = {}
+    for key, value in (
+        *_option_values(site),
+        *_operation_values(site),
+        *_unchangeable_values(site),
+    ):
+        if key not in without_file:
+            distinct.setdefault(key, {})[value] = None
+    return {key: tuple(values) for key, values in distinct.items()}
 
 
 def settings_of(site: Site) -> dict[str, Setting]:
-    """Return them within the bounds of a plan."""
+    """Return the settings of `site`, each moved into the bounds that a plan allows."""
     reference = load()
-    return {key: _fitted(reference, key, value) for key, value in stated_in(site).items()}
+    return {key: _nearest_allowed(reference, key, value) for key, value in stated_in(site).items()}
 
 
 def mixed_in(site: Site, settings: Mapping[str, Setting]) -> list[str]:
     """Return the keys for which some resource has another value than in `settings_of`."""
-    stated = (*_options(site), *_operations(site))
+    stated = (*_option_values(site), *_operation_values(site))
     return [*dict.fromkeys(key for key, value in stated if value != settings[key])]
 
 
 def resources_of(site: Site, kind: str) -> list[Resource]:
     """Return the resources of a kind in `ACTIONS`."""
-    fence = [one for one in site.resources if one.is_fence_device]
+    fence = [resource for resource in site.resources if resource.is_fence_device]
     ping = site.cib.of_type("ping", "pingd")
     return {"guest": site.guests, "drbd": site.replicas, "ping": ping, "fence": fence}[kind]
 
 
-def _options(site: Site) -> Iterator[tuple[str, Setting]]:
+def _option_values(site: Site) -> Iterator[tuple[str, Setting]]:
+    """Yield each key of the tables with its value: once for each resource or link that has it."""
     for key, (name, default) in TOTEM.items():
         yield key, site.corosync.totem[name].number(int(default))
     place = site.options.place
-    drbds = [
+    drbd_links = [
         Values(place, [Value(name, link.word(name), place) for name, _ in DRBD.values()])
         for link in replication.links(site)
     ]
-    helpers = {*resources_of(site, "ping"), *resources_of(site, "fence")}
-    metas = [one.meta for one in site.resources if one not in helpers]
-    for table, sets in (
-        (DRBD, drbds or [Values(place)]),
+    pings = resources_of(site, "ping")
+    helpers = {*pings, *resources_of(site, "fence")}
+    meta_attributes = [resource.meta for resource in site.resources if resource not in helpers]
+    for table, sources in (
+        (DRBD, drbd_links or [Values(place)]),
         (OPTIONS, [site.options]),
-        (DEFAULTS, metas or [Values(place, site.cib.defaults["rsc_defaults"])]),
-        (PING, [one.params for one in resources_of(site, "ping")]),
+        (DEFAULTS, meta_attributes or [Values(place, site.cib.defaults["rsc_defaults"])]),
+        (PING, [ping.params for ping in pings]),
     ):
         for key, (name, default) in table.items():
-            yield from ((key, _read(key, values[name], default)) for values in sets)
+            for values in sources:
+                yield key, _as_setting(key, values[name], default)
 
 
-def _unchangeable(site: Site) -> Iterator[tuple[str, Setting]]:
+def _unchangeable_values(site: Site) -> Iterator[tuple[str, Setting]]:
     """Yield the settings that `--set` cannot change in a twin."""
     if site.corosyncs:
         corosync, totem = site.corosync, site.corosync.totem
@@ -139,7 +152,8 @@ def _unchangeable(site: Site) -> Iterator[tuple[str, Setting]]:
         yield "ping.failure_timeout_s", ceil(ping.meta["failure-timeout"].seconds())
 
 
-def _read(key: str, value: Value, default: Setting) -> Setting:
+def _as_setting(key: str, value: Value, default: Setting) -> Setting:
+    """Return `value` in the type of `default`, and in the unit that `key` ends with."""
     if not value:
         return default
     if isinstance(default, bool):
@@ -149,22 +163,25 @@ def _read(key: str, value: Value, default: Setting) -> Setting:
     return ceil(value.seconds()) if key.endswith("_s") else value.number
 
 
-def _operations(site: Site) -> Iterator[tuple[str, Setting]]:
+def _operation_values(site: Site) -> Iterator[tuple[str, Setting]]:
+    """Yield the timeouts and the intervals of monitors, once for each resource."""
     for key, (kind, action) in TIMEOUTS.items():
-        yield from ((key, ceil(one.timeout_s(action))) for one in resources_of(site, kind))
+        for resource in resources_of(site, kind):
+            yield key, ceil(resource.timeout_s(action))
     for key, (kind, promoted) in INTERVALS.items():
-        for op in (op for one in resources_of(site, kind) for op in one.operations):
-            is_meant = op["name"].is_("monitor") and op["role"].is_(*PROMOTED) == promoted
-            if is_meant and op["interval"].seconds():
-                yield key, ceil(op["interval"].seconds())
+        for resource in resources_of(site, kind):
+            for op in resource.operations:
+                is_meant = op["name"].is_("monitor") and op["role"].is_(*PROMOTED) == promoted
+                if is_meant and op["interval"].seconds():
+                    yield key, ceil(op["interval"].seconds())
 
 
-def _fitted(reference: Plan, key: str, value: Setting) -> Setting:
-    """Return the nearest value that a plan takes."""
+def _nearest_allowed(reference: Plan, key: str, value: Setting) -> Setting:
+    """Return the nearest value to `value` that a plan takes for `key`."""
     section, name = reference.at(key.rpartition(".")[0]), key.rpartition(".")[2]
     field = type(section).model_fields[name]
     if isinstance(value, str):
-        choices = {one.lower(): one for one in get_args(field.annotation)}
+        choices = {choice.lower(): choice for choice in get_args(field.annotation)}
         return str(choices.get(value.lower(), reference.at(key)))
     for bound in field.metadata:
         value = max(value, getattr(bound, "ge", value))
