@@ -22,7 +22,7 @@ def take_down(cib: Xml, nodes: Collection[str]) -> None:
     """Let `nodes` be off, as after a fencing or a shutdown: nothing runs there."""
     for state in _states(cib, nodes):
         state.attrib.update(DOWN)
-        state[:] = [one for one in state if one.tag not in ("lrm", "transient_attributes")]
+        state[:] = [part for part in state if part.tag not in ("lrm", "transient_attributes")]
 
 
 def join(cib: Xml, nodes: Collection[str]) -> None:
@@ -34,28 +34,28 @@ def join(cib: Xml, nodes: Collection[str]) -> None:
             added(status, "node_state", {"id": node.get("id"), "uname": node.get("uname")})
     for state in _states(cib, nodes):
         state.attrib.update(ONLINE)
-        state[:] = [one for one in state if one.tag != "lrm"]
+        state[:] = [part for part in state if part.tag != "lrm"]
 
 
 def put_in_standby(cib: Xml, nodes: Collection[str]) -> None:
     """Put `nodes` into standby, whatever the attribute says now and wherever it stands."""
     for path, below in (("configuration/nodes/*", "."), ("status/*", "transient_attributes")):
-        for node in (one for one in cib.iterfind(path) if one.get("uname") in nodes):
+        for node in (element for element in cib.iterfind(path) if element.get("uname") in nodes):
             for parent in node.findall(below):
                 set_value(parent, "instance_attributes", "standby", "on")
 
 
 def _states(cib: Xml, nodes: Collection[str]) -> list[Xml]:
-    return [one for one in cib.iterfind("status/node_state") if one.get("uname") in nodes]
+    return [state for state in cib.iterfind("status/node_state") if state.get("uname") in nodes]
 
 
 def set_value(parent: Xml, tag: str, name: str, value: str) -> None:
     """Change a setting in each set that has it. Add a set, unless one without a rule has it."""
     is_set = False
-    for own in parent.iterfind(tag):
-        for pair in (pair for pair in own.iterfind("nvpair") if pair.get("name") == name):
+    for values in parent.iterfind(tag):
+        for pair in (pair for pair in values.iterfind("nvpair") if pair.get("name") == name):
             pair.set("value", value)
-            is_set = is_set or own.find("rule") is None
+            is_set = is_set or values.find("rule") is None
     if not is_set:
         add_set(parent, tag, {name: value})
 
@@ -63,15 +63,15 @@ def set_value(parent: Xml, tag: str, name: str, value: str) -> None:
 def add_set(parent: Xml, tag: str, values: Mapping[str, str]) -> None:
     """Add a set of settings to `parent`."""
     name = f"quorate-{parent.tag}-{parent.get('id')}-{len(parent)}"
-    own = added(parent, tag, {"id": name})
+    value_set = added(parent, tag, {"id": name})
     for key, value in values.items():
-        added(own, "nvpair", {"id": f"{name}-{key}", "name": key, "value": value})
+        added(value_set, "nvpair", {"id": f"{name}-{key}", "name": key, "value": value})
 
 
 def child(parent: Xml, tag: str) -> Xml:
     """Return the child of `parent` that has `tag`. It is added if it is not there."""
-    found = parent.find(tag)
-    return added(parent, tag, {}) if found is None else found
+    existing = parent.find(tag)
+    return added(parent, tag, {}) if existing is None else existing
 
 
 def added(parent: Xml, tag: str, attributes: Mapping[str, str]) -> Xml:

@@ -33,24 +33,33 @@ class Tally:
 
 
 def tallies(lines: Iterable[tuple[Any, str]]) -> list[Tally]:
-    """Return each count in a text, in their order. Each line comes with its place."""
-    found: list[Tally] = []
-    for place, line in ((place, text.strip()) for place, text in lines):
-        count = COUNT.match(line)
-        if count and count[1].lower() == "expected votes":
-            found.append(Tally(place, int(count[2])))
-        elif found and count and count[1].lower() == "quorum":
-            found[-1].quorum = int(count[2])
-        elif found and count:
-            found[-1].total = int(count[2])
-        elif found and line.startswith("Flags:"):
-            found[-1].flags = line.split()[1:]
-        elif found and (member := MEMBER.match(line)):
-            _note_member(found[-1], place, member)
-    return [tally for tally in found if tally.total]
+    """Return each count of votes in `lines`, in their order. Each line comes with its place."""
+    counts: list[Tally] = []
+    for place, text in lines:
+        line = text.strip()
+        figure = COUNT.match(line)
+        if figure and figure[1].lower() == "expected votes":
+            counts.append(Tally(place, int(figure[2])))
+        elif counts:
+            _note_tally_line(counts[-1], place, line)
+    return [tally for tally in counts if tally.total]
+
+
+def _note_tally_line(tally: Tally, place: Any, line: str) -> None:
+    """Add to `tally` what a line after "Expected votes" says."""
+    figure = COUNT.match(line)
+    if figure and figure[1].lower() == "quorum":
+        tally.quorum = int(figure[2])
+    elif figure:
+        tally.total = int(figure[2])
+    elif line.startswith("Flags:"):
+        tally.flags = line.split()[1:]
+    elif member := MEMBER.match(line):
+        _note_member(tally, place, member)
 
 
 def _note_member(tally: Tally, place: Any, line: re.Match[str]) -> None:
+    """Add a line of the membership to `tally`. The quorum device has the id 0."""
     node_id, votes = str(int(line[1], 16 if "x" in line[1] else 10)), int(line[2])
     if node_id == "0":
         tally.device_votes, tally.device_place = votes, place
@@ -79,6 +88,7 @@ def links_in(answer: str) -> dict[str, LinkEnd]:
     for text in re.split(r"(?:LINK|RING) ID (?=\d+\s)", answer)[1:]:
         address = re.search(r"(?:addr|id)\s*= ([\w.:]+)", text)
         down = re.findall(r"nodeid:?\s+(\d+):\s+(?:disconnected|.*connected: *0)", text)
-        is_down = bool(re.search(r"disconnected|FAULTY|connected: *0", text))
-        links[text.split()[0]] = LinkEnd(address[1] if address else "", down or ["?"] * is_down)
+        if not down and re.search(r"disconnected|FAULTY|connected: *0", text):
+            down = ["?"]
+        links[text.split()[0]] = LinkEnd(address[1] if address else "", down)
     return links

@@ -29,7 +29,7 @@ class DrbdState(NamedTuple):
         return [line for line in self.lines if line["kind"] == kind]
 
     def has(self, kind: str, key: str, value: str) -> bool:
-        """Return whether any line of that kind has that state."""
+        """Return whether any line of `kind` has `value` for `key`."""
         return any(line.get(key) == value for line in self.of(kind))
 
     def peers(self, key: str = "kind", value: str = "connection") -> set[str]:
@@ -56,11 +56,11 @@ class DrbdState(NamedTuple):
 
 def replicas_in(answer: str) -> dict[str, DrbdState]:
     """Return the DRBD resources in a node's answer."""
-    found: dict[str, DrbdState] = {}
-    for event in (each for each in EVENT.finditer(answer) if each["change"] == "exists"):
+    replicas: dict[str, DrbdState] = {}
+    for event in (match for match in EVENT.finditer(answer) if match["change"] == "exists"):
         line = {**facts_of(event), "kind": event["what"]}
-        found.setdefault(event["name"], DrbdState([])).lines.append(line)
-    for replica in found.values():
+        replicas.setdefault(event["name"], DrbdState([])).lines.append(line)
+    for replica in replicas.values():
         if not replica.of("connection"):  # DRBD forgets it when its network settings are gone
             replica.lines.append({"kind": "connection", "connection": "StandAlone"})
-    return found
+    return replicas

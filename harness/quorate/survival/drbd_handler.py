@@ -13,14 +13,16 @@ NEW_NODE_STATES, READS_THEM = (2, 1, 7), (9, 28)
 
 def version_in(text: str) -> tuple[int, ...]:
     """Return the numbers that a text begins with."""
-    found = re.match(r"\d{1,4}(\.\d{1,4}){0,2}", text)
-    return tuple(map(int, found[0].split("."))) if found else ()
+    numbers = re.match(r"\d{1,4}(\.\d{1,4}){0,2}", text)
+    return tuple(map(int, numbers[0].split("."))) if numbers else ()
 
 
 def script_wait_s(command: str) -> int:
     """Return how long DRBD's own script waits for a fencing; 0 for another handler."""
-    found = re.search(r"(?:--timeout[= ]| -t )(\d{1,9})", command)
-    return 0 if "crm-fence-peer" not in command else int(found[1]) if found else 90
+    if "crm-fence-peer" not in command:
+        return 0
+    timeout = re.search(r"(?:--timeout[= ]| -t )(\d{1,9})", command)
+    return int(timeout[1]) if timeout else 90
 
 
 def depends_on_handler(policy: str, *, is_primary: bool) -> bool:
@@ -43,7 +45,10 @@ class Handler(NamedTuple):
 
     @property
     def misreads_cib(self) -> bool:
-        """Whether it sees no fenced peer. Without a version, the script for 8.4 is Debian's."""
+        """Whether the script is too old to see a fenced peer in this Pacemaker's CIB.
+
+        Without a version of drbd-utils, the script for DRBD 8.4 is taken to be Debian's.
+        """
         script = re.match(r"[\"']?\S*/crm-fence-peer(\.9)?\.sh\b", self.command)
         if not script or self.pacemaker < NEW_NODE_STATES:
             return False

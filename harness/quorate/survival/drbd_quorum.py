@@ -17,8 +17,8 @@ class Reach(NamedTuple):
 
 def replicas_needed(rule: str, disks: int) -> int:
     """Return what `quorum` or `quorum-minimum-redundancy` asks for; 0 if it is off."""
-    named = {"majority": disks // 2 + 1, "all": disks}
-    return named.get(rule, int(rule[:9]) if rule.isdecimal() else 0)
+    by_word = {"majority": disks // 2 + 1, "all": disks}
+    return by_word.get(rule, int(rule[:9]) if rule.isdecimal() else 0)
 
 
 def lack_of_drbd_quorum(reach: Reach, quorum: str, redundancy: str = "") -> str:

@@ -89,13 +89,13 @@ def plug(device: Device, node: str) -> str:
 
 
 def is_on_board(device: Device) -> bool:
-    """Return whether it is a node's own controller. With plugs, fence_drac5 is for a chassis."""
+    """Return whether `device` is a node's own controller. fence_drac5 with plugs is none."""
     of_chassis = device.type == "fence_drac5" and (fixed_plug(device) or host_map(device))
     return bool(ON_BOARD.search(device.type)) and not of_chassis
 
 
 def is_for_one_machine(device: Device) -> bool:
-    """Return whether it switches the same machine, whichever node is meant."""
+    """Return whether `device` switches the same machine, whichever node is meant."""
     return bool(fixed_plug(device)) or (is_on_board(device) and not host_map(device))
 
 
@@ -107,10 +107,10 @@ def wants_number(device: Device) -> bool:
 
 def outlets(device: Device, node: str) -> set[tuple[str, ...]]:
     """Return what the device switches for a node; nothing if the agent finds that by its name."""
-    own = plug(device, node)
+    plugs = plug(device, node)
     if device.param("pcmk_host_argument") and host_map(device):
-        own = host_map(device).get(node.lower(), "")
-    if not own and not (is_on_board(device) and address(device)):
+        plugs = host_map(device).get(node.lower(), "")
+    if not plugs and not (is_on_board(device) and address(device)):
         return set()
     switch = (address(device) or device.id, *(device.param(name) for name in SELECTORS))
-    return {(*switch, one) for one in own.split(",")}
+    return {(*switch, single) for single in plugs.split(",")}

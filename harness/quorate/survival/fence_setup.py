@@ -65,7 +65,9 @@ class FenceSetup(Generic[D]):
     @cached_property
     def victims(self) -> list[str]:
         """The members. A script may name them only in its fence devices."""
-        return self.nodes or [*dict.fromkeys(name for one in self.devices for name in listed(one))]
+        return self.nodes or [
+            *dict.fromkeys(name for device in self.devices for name in listed(device))
+        ]
 
     def accepts(self, device: D, node: str) -> bool:
         """Return whether Pacemaker may use a device for a node."""
@@ -75,6 +77,7 @@ class FenceSetup(Generic[D]):
         return self._is_among(node, names)
 
     def _is_among(self, node: str, names: Collection[str]) -> bool:
+        """Return whether `node` is one of `names`. Without sure names, an unknown one may be it."""
         if self.has_sure_names:
             return node.lower() in names
         meant = {node_named(name, self.nodes) for name in names}
@@ -92,35 +95,49 @@ class FenceSetup(Generic[D]):
         return [node for node in nodes if re.search(rf"{hosts[node]}(?![a-z\d])", words)] or nodes
 
     def levels_of(self, node: str) -> list[Any]:
-        """Return a node's levels. Those by name win over those by pattern or by attribute."""
-        levels = sorted(self.levels, key=lambda one: one.get("index", "").strip().zfill(9))
-        has = self.attributes.get(node, {}).items()
-        return (
-            [one for one in levels if one.get("target", "").lower() in (node.lower(), "*")]
-            or [one for one in levels if matches_pattern(one.get("target-pattern", ""), node)]
-            or [e for e in levels if (e.get("target-attribute"), e.get("target-value")) in has]
-        )
+        """Return the levels of `node`. Those by name win over those by pattern or by attribute."""
+        levels = sorted(self.levels, key=lambda level: level.get("index", "").strip().zfill(9))
+        names, attributes = (node.lower(), "*"), self.attributes.get(node, {}).items()
+        by_name = [level for level in levels if level.get("target", "").lower() in names]
+        by_pattern = [
+            level for level in levels if matches_pattern(level.get("target-pattern", ""), node)
+        ]
+        by_attribute = [
+            level
+            for level in levels
+            if (level.get("target-attribute"), level.get("target-value")) in attributes
+        ]
+        return by_name or by_pattern or by_attribute
 
     def attempts(self, node: str) -> list[tuple[Any, list[str]]]:
         """Return the place and the devices of each level. Without levels, each device is one."""
         if levels := self.levels_of(node):
-            ids = (re.findall(r"[^,\s]+", one.get("devices", "")) for one in levels)
-            return [(self.place(one, ""), names) for one, names in zip(levels, ids)]
-        able = [d for d in self.devices if self.accepts(d, node) and d.type != "fence_watchdog"]
-        meant = [one for one in able if node in self.targets(one)]
+            return [(self.place(level, ""), _devices_in_level(level)) for level in levels]
+        return [(self.place(device, ""), [device.id]) for device in self._devices_for(node)]
+
+    def _devices_for(self, node: str) -> list[D]:
+        """Return the devices that are meant for `node`, or else all that accept it."""
+        accepting = [
+            device
+            for device in self.devices
+            if self.accepts(device, node) and device.type != "fence_watchdog"
+        ]
+        meant = [device for device in accepting if node in self.targets(device)]
         # Of devices without a host list, the locations tell which one is for this node.
         others = [other for other in self.nodes if other != node]
-        placed = [one for one in meant if not all(self.ban(one.id, other) for other in others)]
-        meant = [one for one in meant if one in placed or listed(one) or not placed]
-        return [(self.place(one, ""), [one.id]) for one in meant or able]
+        usable = [
+            device for device in meant if not all(self.ban(device.id, other) for other in others)
+        ]
+        if usable:
+            return [device for device in meant if device in usable or listed(device)]
+        return meant or accepting
 
     def requested_action(self, device: D) -> str:
         """Return what Pacemaker asks of a device to fence a node: `off` or `reboot`.
 
         Pacemaker makes `off` of a reboot if the agent has none, or if a level has several devices.
         """
-        levels = (re.findall(r"[^,\s]+", level.get("devices", "")) for level in self.levels)
-        sizes = [len(ids) for ids in levels if device.id in ids]
+        sizes = [len(ids) for ids in map(_devices_in_level, self.levels) if device.id in ids]
         is_remapped = bool(NO_REBOOT.fullmatch(device.type)) or min(sizes, default=1) > 1
         is_off = is_remapped or self.option("stonith-action").lower() in ("off", "poweroff")
         return "off" if is_off else "reboot"
@@ -138,23 +155,29 @@ class FenceSetup(Generic[D]):
 
     def timeout_s(self, device: D) -> float:
         """Return how long the agent of a device may take."""
-        own = device.param(self.timeout_name(device))
-        return seconds_in(own or self.option("stonith-timeout"), 60)
+        stated = device.param(self.timeout_name(device))
+        return seconds_in(stated or self.option("stonith-timeout"), 60)
 
     @cached_property
     def owners(self) -> dict[tuple[str, ...], str]:
         """The first node that each outlet is given to. A stopped device comes last."""
-        found: dict[tuple[str, ...], str] = {}
-        for device in sorted(self.configured, key=lambda one: one.is_stopped):
-            for node in (one for one in self.victims if one.lower() in listed(device)):
-                for outlet in outlets(device, node):
-                    found.setdefault(outlet, node)
-        return found
+        owners: dict[tuple[str, ...], str] = {}
+        for device in sorted(self.configured, key=lambda device: device.is_stopped):
+            for node in self.victims:
+                if node.lower() in listed(device):
+                    for outlet in outlets(device, node):
+                        owners.setdefault(outlet, node)
+        return owners
+
+
+def _devices_in_level(level: Any) -> list[str]:
+    """Return the ids in a <fencing-level>."""
+    return re.findall(r"[^,\s]+", level.get("devices", ""))
 
 
 def matches_pattern(pattern: str, name: str) -> bool:
     """Return whether a name matches a regular expression of POSIX."""
-    plain = re.sub(r"\[:(\w+):\]", lambda found: CLASSES.get(found[1], r"\w"), pattern)
+    plain = re.sub(r"\[:(\w+):\]", lambda posix_class: CLASSES.get(posix_class[1], r"\w"), pattern)
     try:
         return bool(plain and re.search(plain, name))
     except re.error:

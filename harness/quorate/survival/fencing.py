@@ -67,27 +67,28 @@ class Fencing(Generic[D]):
 
     @property
     def devices(self) -> list[D]:
-        """The devices that switch it off."""
-        every = dict.fromkeys(one for level in self.levels for one in level)
-        return [one for one in every if one.type not in HELPERS]
+        """The devices that switch the node off."""
+        in_any_level = dict.fromkeys(device for level in self.levels for device in level)
+        return [device for device in in_any_level if device.type not in HELPERS]
 
     @property
     def works(self) -> bool:
-        """Whether it gets fenced."""
+        """Whether the node gets fenced."""
         return bool(self.levels) or self.watchdog
 
     @property
     def why_not(self) -> str:
-        """Why it does not get fenced."""
+        """Why the node does not get fenced."""
         return (
-            "; ".join(dict.fromkeys(one.text for one in self.defects)) or "it has no fence device"
+            "; ".join(dict.fromkeys(defect.text for defect in self.defects))
+            or "it has no fence device"
         )
 
     @property
     def shares_power(self) -> bool:
         """Whether each level has a device that loses power with the node."""
-        each = all(any(map(is_on_board, level)) for level in self.levels)
-        return bool(self.levels) and each and not self.watchdog
+        all_on_board = all(any(map(is_on_board, level)) for level in self.levels)
+        return bool(self.levels) and all_on_board and not self.watchdog
 
 
 def fencing_of(
@@ -96,47 +97,63 @@ def fencing_of(
     online: Collection[str],
     seen: Callable[[D, list[str]], Iterable[Defect]] = lambda _device, _able: (),
 ) -> Fencing[D]:
-    """Return how a node is fenced by those that are online. One in standby can fence, too.
+    """Return how `node` is fenced by the nodes that are `online`. One in standby can fence, too.
 
     `seen` yields what else is known against a device, on the nodes that may use it.
     """
-    others = [one for one in setup.nodes if one in online and one != node]
-    found = _by_watchdog(setup, node, others)
+    others = [other for other in setup.nodes if other in online and other != node]
+    fencing = _fencing_by_watchdog(setup, node, others)
+    resets_itself = fencing.watchdog
     # Pacemaker falls back to the watchdog only without levels. A failed last level ends a fencing.
-    resets, found.watchdog = found.watchdog, found.watchdog and not setup.levels_of(node)
-    by_id = {one.id: one for one in setup.devices}
+    fencing.watchdog = resets_itself and not setup.levels_of(node)
+    by_id = {device.id: device for device in setup.devices}
     for place, names in setup.attempts(node):
-        waits = resets and "watchdog" in names
+        waits_for_watchdog = resets_itself and "watchdog" in names
         level = [by_id[name] for name in names if name in by_id]
         defects = [
             Defect("absent", place, f"there is no fence device {name}")
             for name in names
-            if name not in by_id and not (name == "watchdog" and waits)
+            if name not in by_id and not (name == "watchdog" and waits_for_watchdog)
         ]
         for device in level:
             if setup.accepts(device, node):
-                able = [other for other in others if not setup.ban(device.id, other)]
-                own = *_unusable(setup, device, others), *seen(device, able)
-                own += *misdirected(setup, device, node), *_misnamed(setup, [device], node, others)
-                defects += (defect._replace(device=device.id) for defect in own)
+                defects += _device_defects(setup, device, node, others, seen)
             else:
-                defects.append(
-                    Defect("other", place, f"{device.id} in its level is not for {node}", device.id)
-                )
-        only_helps = all(one.type in (*HELPERS, "fence_watchdog") for one in level)
-        if level and only_helps and not waits:
+                text = f"{device.id} in its level is not for {node}"
+                defects.append(Defect("other", place, text, device.id))
+        only_helps = all(device.type in (*HELPERS, "fence_watchdog") for device in level)
+        if level and only_helps and not waits_for_watchdog:
             defects.append(Defect("helper", place, f"{level[0].type} switches nothing off"))
-        elif any("kdump" in one.type for one in level):
+        elif any("kdump" in device.type for device in level):
             defects.append(Defect("other", place, "its level succeeds only after a kernel dump"))
-        found.defects += defects
-        if waits and only_helps and not defects:
-            found.watchdog = True
+        fencing.defects += defects
+        if waits_for_watchdog and only_helps and not defects:
+            fencing.watchdog = True
         elif level and not defects:
-            found.levels.append(level)
-    if resets and not found.works:
+            fencing.levels.append(level)
+    if resets_itself and not fencing.works:
         text = f"no level of {node} falls back to the device watchdog"
-        found.defects.append(Defect("other", setup.attempts(node)[-1][0], text))
-    return found
+        last_place, _ = setup.attempts(node)[-1]
+        fencing.defects.append(Defect("other", last_place, text))
+    return fencing
+
+
+def _device_defects(
+    setup: FenceSetup[D],
+    device: D,
+    node: str,
+    others: list[str],
+    seen: Callable[[D, list[str]], Iterable[Defect]],
+) -> list[Defect]:
+    """Return why the `others` cannot fence `node` with `device`."""
+    able = [other for other in others if not setup.ban(device.id, other)]
+    defects = (
+        *_reasons_against_use(setup, device, others),
+        *seen(device, able),
+        *misdirected(setup, device, node),
+        *_sbd_name_defects(setup, [device], node, others),
+    )
+    return [defect._replace(device=device.id) for defect in defects]
 
 
 def idle_devices(setup: FenceSetup[D], fencing: Fencing[D]) -> Iterator[tuple[D, str]]:
@@ -151,29 +168,32 @@ def idle_devices(setup: FenceSetup[D], fencing: Fencing[D]) -> Iterator[tuple[D,
             yield from zip(switches, parameters)
 
 
-def _by_watchdog(setup: FenceSetup[D], node: str, others: list[str]) -> Fencing[D]:
+def _fencing_by_watchdog(setup: FenceSetup[D], node: str, others: list[str]) -> Fencing[D]:
     """Return whether a lost node resets itself, and Pacemaker may wait for that."""
-    limits = (one for one in setup.configured if one.type == "fence_watchdog")
+    watchdog_devices = (device for device in setup.configured if device.type == "fence_watchdog")
     is_on = trusts_watchdog(setup.option) and not is_false(setup.option("stonith-enabled"))
-    if not (is_on and all(setup.accepts(one, node) for one in limits)):
+    if not (is_on and all(setup.accepts(device, node) for device in watchdog_devices)):
         return Fencing([], [], watchdog=False)
-    defects = [*_misnamed(setup, [], node, others)]
+    defects = [*_sbd_name_defects(setup, [], node, others)]
     return Fencing([], defects, watchdog=not defects)
 
 
-def _misnamed(
+def _sbd_name_defects(
     setup: FenceSetup[D], devices: list[D], node: str, others: list[str]
 ) -> Iterator[Defect]:
-    """SBD must answer to the node's name there, and on no survivor. No device is the watchdog."""
+    """Yield a defect unless SBD answers to the name of `node` there, and on none of `others`.
+
+    Without `devices`, it is about the watchdog.
+    """
     if not all("sbd" in device.type for device in devices):
         return
-    plugs = [own for device in devices if (own := plug(device, node))]
+    plugs = [mapped for device in devices if (mapped := plug(device, node))]
     place = setup.place(devices[0] if devices else None, "")
     if wrong := wrong_sbd_name(node, setup.sbd_options(node), plugs):
         yield Defect("sbd name", place, f"{wrong}, and ignores its own fencing")
     for other in others:
         name = name_in_options(setup.sbd_options(other))
-        if name.lower() in (each.lower() for each in plugs or [node]):
+        if name.lower() in (victim_name.lower() for victim_name in plugs or [node]):
             text = f"SBD on {other} takes the name {name}, and resets {other} with {node}"
             yield Defect("sbd name", place, text)
 
@@ -187,7 +207,8 @@ def too_slow(setup: FenceSetup[D], device: D) -> Iterator[Defect]:
         yield Defect("slow", setup.place(device, names[0]), text, wait_s=wait_s)
 
 
-def _unusable(setup: FenceSetup[D], device: D, others: list[str]) -> Iterator[Defect]:
+def _reasons_against_use(setup: FenceSetup[D], device: D, others: list[str]) -> Iterator[Defect]:
+    """Yield why none of `others` can use `device`, whichever node it is asked to fence."""
     name, place = device.id, setup.place(device, "")
     if device.is_stopped:
         yield Defect("stopped", setup.place(device, "target-role"), f"{name} is stopped")
@@ -201,7 +222,7 @@ def _unusable(setup: FenceSetup[D], device: D, others: list[str]) -> Iterator[De
 
 
 def misdirected(setup: FenceSetup[D], device: D, node: str) -> Iterator[Defect]:
-    """Yield why a device switches another machine than the node, or none."""
+    """Yield why `device` switches another machine than `node`, or no machine at all."""
     if name := quoted_parameter(device, node):
         yield Defect("quotes", setup.place(device, name), f"{name} of {device.id} holds quotes")
     elif node.lower() in listed(device):
@@ -212,16 +233,16 @@ def misdirected(setup: FenceSetup[D], device: D, node: str) -> Iterator[Defect]:
 
 
 def _wrong_plug(setup: FenceSetup[D], device: D, node: str) -> Iterator[Defect]:
-    own, mapped, place = plug(device, node), host_map(device), setup.place(device, "")
-    if (other := node_named(own, setup.nodes)) not in ("", node):
-        yield Defect(
-            "swapped", place, f"{device.id} fences {other} instead of {node}", switched=other
-        )
-    for other in {setup.owners[one] for one in outlets(device, node)} - {node}:
-        what = "plug" if own else "address"
+    """Yield a defect if the plug that `device` has for `node` is another node's, or is missing."""
+    node_plug, plugs, place = plug(device, node), host_map(device), setup.place(device, "")
+    if (other := node_named(node_plug, setup.nodes)) not in ("", node):
+        text = f"{device.id} fences {other} instead of {node}"
+        yield Defect("swapped", place, text, switched=other)
+    for other in {setup.owners[outlet] for outlet in outlets(device, node)} - {node}:
+        what = "plug" if node_plug else "address"
         yield Defect("swapped", place, f"{device.id}: {node} has the {what} of {other}")
-    strays = mapped.keys() - {*host_list(device), *map(str.lower, setup.nodes)}
-    needs_one = strays or all(one[0].isdigit() for one in mapped.values())
-    if mapped and needs_one and not own and not is_on_board(device):
+    unknown_names = plugs.keys() - {*host_list(device), *map(str.lower, setup.nodes)}
+    needs_plug = unknown_names or all(name[0].isdigit() for name in plugs.values())
+    if plugs and needs_plug and not node_plug and not is_on_board(device):
         text = f'pcmk_host_map="{quotable(device.param("pcmk_host_map"))}" has no plug for {node}'
         yield Defect("no plug", setup.place(device, "pcmk_host_map"), f"{device.id}: {text}")

@@ -55,12 +55,14 @@ def needs_of_guest(root: Any) -> Iterator[GuestNeed]:
     for device in root.iterfind("devices/*"):
         yield from needs_of_device(device)
     for path, noun in SETUP_OF_GUEST.items():
-        yield from (GuestNeed("setup", noun, "", one) for one in root.findall(path)[:1])
-    for one in root.iterfind("{*}commandline/{*}arg"):
-        for path in re.findall(r"(?:^|(?:file|path|script)[=:])(/[^,\s]+)", one.get("value", "")):
-            yield GuestNeed("other", "file of QEMU's command line", path, one)
-        for address in re.findall(r"^(?:vfio-pci|usb-host)\b", one.get("value", "")):
-            yield GuestNeed("device", "device of QEMU's command line", address, one)
+        yield from (GuestNeed("setup", noun, "", element) for element in root.findall(path)[:1])
+    for element in root.iterfind("{*}commandline/{*}arg"):
+        for path in re.findall(
+            r"(?:^|(?:file|path|script)[=:])(/[^,\s]+)", element.get("value", "")
+        ):
+            yield GuestNeed("other", "file of QEMU's command line", path, element)
+        for address in re.findall(r"^(?:vfio-pci|usb-host)\b", element.get("value", "")):
+            yield GuestNeed("device", "device of QEMU's command line", address, element)
 
 
 def needs_of_device(device: Any) -> Iterator[GuestNeed]:
@@ -76,7 +78,7 @@ def needs_of_device(device: Any) -> Iterator[GuestNeed]:
     elif device.tag == "interface":
         yield from _guest_network(device)
     elif device.tag == "tpm" and device.find("backend[@type='emulator']") is not None:
-        paths = [one.get("path", "") for one in device.iterfind("backend/source")]
+        paths = [source.get("path", "") for source in device.iterfind("backend/source")]
         yield GuestNeed("state", "TPM state in", [*paths, "/var/lib/libvirt/swtpm"][0], device)
     elif device.tag in EMULATED_DEVICES.split():
         yield from _guest_backend(device)
@@ -91,25 +93,35 @@ def needs_of_device(device: Any) -> Iterator[GuestNeed]:
 
 def _guest_claims(device: Any) -> Iterator[GuestNeed]:
     """Yield the fixed ports and names of `device`, which must be free on the node."""
-    claims = []
-    if device.tag == "graphics":
-        keys = ("websocket",) if device.get("autoport") == "yes" else CONSOLE_PORTS
-        claims += [(PORT, device.get(key), device) for key in keys]
-    elif device.get("type") == "server":
-        claims += [(PORT, one.get("port"), one) for one in device.iterfind("source")]
-    elif device.get("type") == "tcp":
-        claims += [(PORT, e.get("service"), e) for e in device.iterfind("source[@mode='bind']")]
-    for one in device.iterfind("cid") if device.tag == "vsock" else ():
-        claims += [("vsock address", one.get("address"), one)] * (one.get("auto") != "yes")
-    for noun, number, element in claims:
+    for noun, number, element in _numbers_of_device(device):
         if re.fullmatch(r"[1-9]\d{0,9}", number or ""):
             yield GuestNeed("exclusive", noun, number, element)
-    for one in device.iterfind("target[@dev]") if device.tag == "interface" else ():
-        if not re.match(r"vnet|macvtap|macvlan", one.get("dev")):  # libvirt renames these
-            yield GuestNeed("exclusive", "tap device", one.get("dev"), one)
+    if device.tag == "interface":
+        for target in device.iterfind("target[@dev]"):
+            if not re.match(r"vnet|macvtap|macvlan", target.get("dev")):  # libvirt renames these
+                yield GuestNeed("exclusive", "tap device", target.get("dev"), target)
+
+
+def _numbers_of_device(device: Any) -> Iterator[tuple[str, Any, Any]]:
+    """Yield each port or vsock address that `device` may state: its noun, value and element."""
+    if device.tag == "graphics":
+        keys = ("websocket",) if device.get("autoport") == "yes" else CONSOLE_PORTS
+        for key in keys:
+            yield PORT, device.get(key), device
+    elif device.get("type") == "server":
+        for source in device.iterfind("source"):
+            yield PORT, source.get("port"), source
+    elif device.get("type") == "tcp":
+        for source in device.iterfind("source[@mode='bind']"):
+            yield PORT, source.get("service"), source
+    if device.tag == "vsock":
+        for cid in device.iterfind("cid"):
+            if cid.get("auto") != "yes":
+                yield "vsock address", cid.get("address"), cid
 
 
 def _guest_file(noun: str, text: str | None, element: Any) -> Iterator[GuestNeed]:
+    """Yield the file that `text` names, if that is an absolute path."""
     path = (text or "").strip()
     if path.startswith("/"):
         is_packaged = re.match(r"/(usr/)?(s?bin|lib\w*|share)/", path)
@@ -117,32 +129,36 @@ def _guest_file(noun: str, text: str | None, element: Any) -> Iterator[GuestNeed
 
 
 def _guest_firmware(root: Any) -> Iterator[GuestNeed]:
-    for one in (one for path in FILES_OF_GUEST.split() for one in root.iterfind(path)):
-        yield from _guest_file("file", one.text, one)
-    for one in root.iterfind("sysinfo/entry[@file]"):
-        yield from _guest_file("file", one.get("file"), one)
+    """Yield the files from which a <domain> boots, and those with its UEFI variables."""
+    for path in FILES_OF_GUEST.split():
+        for element in root.iterfind(path):
+            yield from _guest_file("file", element.text, element)
+    for entry in root.iterfind("sysinfo/entry[@file]"):
+        yield from _guest_file("file", entry.get("file"), entry)
     signs = ("os/nvram", "os/loader[@type='pflash']", "os[@firmware='efi']")
-    uefi = [one for path in signs for one in root.iterfind(path)]
-    if uefi and root.find("os/loader[@stateless='yes']") is None:
-        paths = [one.get("file") or one.get("dev") for one in root.iterfind("os/nvram/source")]
+    uefi = [element for path in signs for element in root.iterfind(path)]
+    is_stateless = root.find("os/loader[@stateless='yes']") is not None
+    is_remote = root.find("os/nvram[@type='network']") is not None
+    if uefi and not (is_stateless or is_remote):
+        sources = root.iterfind("os/nvram/source")
+        paths = [source.get("file") or source.get("dev") for source in sources]
         paths += [root.findtext("os/nvram", "").strip(), "/var/lib/libvirt/qemu/nvram"]
-        if root.find("os/nvram[@type='network']") is None:
-            yield GuestNeed("state", "UEFI variables in", next(filter(None, paths)), uefi[0])
+        yield GuestNeed("state", "UEFI variables in", next(filter(None, paths)), uefi[0])
 
 
 def _guest_disk(disk: Any, layer: Any) -> Iterator[GuestNeed]:
-    """Yield the source of a disk, and then each backing file."""
+    """Yield the source of one `layer` of `disk`, and then each backing file below it."""
     is_medium = disk.get("device") in ("cdrom", "floppy")
-    is_read = is_medium or layer is not disk or disk.find("readonly") is not None
-    is_read = is_read or disk.find("transient") is not None
-    kind: NeedKind = "file" if is_read else "data"
+    is_only_read = is_medium or layer is not disk or disk.find("readonly") is not None
+    is_only_read = is_only_read or disk.find("transient") is not None
+    kind: NeedKind = "file" if is_only_read else "data"
     for source in layer.iterfind("source"):
         path = source.get("dev") or source.get("file") or source.get("dir") or ""
         is_optional = source.get("startupPolicy") == "optional"  # a boot needs a `requisite` one
-        if is_optional and is_read:
+        if is_optional and is_only_read:
             continue
         if source.get("protocol"):
-            hosts = (one.get("name", "localhost") for one in source.iterfind("host"))
+            hosts = (host.get("name", "localhost") for host in source.iterfind("host"))
             yield GuestNeed(kind, "network disk on", " ".join(hosts), source)
         elif source.get("pool"):
             yield GuestNeed(kind, "volume", f"{source.get('pool')}/{source.get('volume')}", source)
@@ -158,6 +174,7 @@ def _guest_disk(disk: Any, layer: Any) -> Iterator[GuestNeed]:
 
 
 def _guest_folder(share: Any) -> Iterator[GuestNeed]:
+    """Yield the folder of the node that a <filesystem> shares with the VM."""
     kind: NeedKind = "data" if share.find("readonly") is None else "file"
     for source in share.iterfind("source") if share.get("type") != "ram" else ():
         path = source.get("dir") or source.get("file") or source.get("dev") or ""
@@ -168,19 +185,22 @@ def _guest_folder(share: Any) -> Iterator[GuestNeed]:
 
 
 def _guest_hardware(device: Any) -> GuestNeed:
+    """Return the hardware that `device` passes through. A node can be asked for a PCI device."""
     bus = device.get("type", "").replace("hostdev", "pci")
-    for one in device.iterfind("source/address") if bus == "pci" else ():
+    addresses = device.findall("source/address") if bus == "pci" else []
+    for address in addresses:
         try:
-            parts = [int(one.get(n, "0"), 0) for n in ("domain", "bus", "slot", "function")]
+            parts = [int(address.get(key, "0"), 0) for key in ("domain", "bus", "slot", "function")]
         except ValueError:
             continue
         path = "/sys/bus/pci/devices/{:04x}:{:02x}:{:02x}.{:x}".format(*parts)
-        return GuestNeed("device", "PCI device", path, one, "path")
-    ids = (one.get("id", "").replace("0x", "") for one in device.iterfind("source/*[@id]"))
+        return GuestNeed("device", "PCI device", path, address, "path")
+    ids = (part.get("id", "").replace("0x", "") for part in device.iterfind("source/*[@id]"))
     return GuestNeed("device", f"{bus.upper()} device".strip(), ":".join(ids), device)
 
 
 def _guest_network(card: Any) -> Iterator[GuestNeed]:
+    """Yield the bridge, interface or libvirt network to which `card` is attached."""
     kind = card.get("type", "")
     for source in card.iterfind("source") if kind in SOURCES else ():
         name = source.get(SOURCES[kind], "")
@@ -195,22 +215,26 @@ def _guest_network(card: Any) -> Iterator[GuestNeed]:
 
 def _guest_backend(device: Any) -> Iterator[GuestNeed]:
     """Yield the paths, addresses and servers of the node behind an emulated device."""
-    for one in device.iter():
-        named = (one.get(key) for key in ("path", "evdev", "dev", "rendernode", "socket"))
-        path = next(filter(None, named), (one.text or "").strip())
-        address = one.get("listen") or (one.get("address") if one.tag == "listen" else "")
-        address = one.get("host") if one.get("mode") == "bind" else address
+    for element in device.iter():
+        stated_paths = (
+            element.get(key) for key in ("path", "evdev", "dev", "rendernode", "socket")
+        )
+        path = next(filter(None, stated_paths), (element.text or "").strip())
+        address = element.get("listen") or (
+            element.get("address") if element.tag == "listen" else ""
+        )
+        address = element.get("host") if element.get("mode") == "bind" else address
         if address and not re.fullmatch(r"0(\.0\.0\.0)?|::1?|127\..*|localhost", address):
-            yield GuestNeed("device", "listen address", address, one)
+            yield GuestNeed("device", "listen address", address, element)
         elif path.startswith("/dev/virtio-ports/"):  # the node is a VM itself
-            yield GuestNeed("setup", "port", path, one)
-        elif path.startswith("/") and one.get("mode") == "connect":
-            yield GuestNeed("other", "socket", path, one)
+            yield GuestNeed("setup", "port", path, element)
+        elif path.startswith("/") and element.get("mode") == "connect":
+            yield GuestNeed("other", "socket", path, element)
         elif path.startswith("/") and device.get("model") in ("nvdimm", "virtio-pmem"):
-            yield GuestNeed("data", "persistent memory", path, one, "path")
+            yield GuestNeed("data", "persistent memory", path, element, "path")
         elif path.startswith("/") and device.get("type") != "pty" and not ON_EACH_NODE.match(path):
             is_device = path.startswith("/dev/")
-            yield GuestNeed("device" if is_device else "other", f"<{device.tag}> at", path, one)
+            yield GuestNeed("device" if is_device else "other", f"<{device.tag}> at", path, element)
     backend = device.get("type", "none") if device.tag == "audio" else "none"
     if backend not in ("none", "spice") or device.get("mode", "").startswith("host"):
         yield GuestNeed("other", "device", f"<{device.tag}>", device)

@@ -14,15 +14,16 @@ def node_named(name: str, nodes: Collection[str]) -> str:
     if name in nodes:
         return name
     wanted = name.lower()
-    same = [node for node in nodes if node.lower() == wanted]
-    alike = [node for node in nodes if _host(node.lower()) == _host(wanted)]
-    if len(alike) > 1:
-        alike = [node for node in alike if node.lower().startswith(f"{wanted}.")]
-    found = same or alike
-    return found[0] if len(found) == 1 else ""
+    exact = [node for node in nodes if node.lower() == wanted]
+    same_host = [node for node in nodes if _without_domain(node.lower()) == _without_domain(wanted)]
+    if len(same_host) > 1:
+        same_host = [node for node in same_host if node.lower().startswith(f"{wanted}.")]
+    candidates = exact or same_host
+    return candidates[0] if len(candidates) == 1 else ""
 
 
-def _host(name: str) -> str:
+def _without_domain(name: str) -> str:
+    """Return the host part of `name`. An IPv4 address stays whole."""
     return name.partition(".")[0] if name.strip("0123456789.") else name
 
 

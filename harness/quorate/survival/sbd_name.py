@@ -15,12 +15,13 @@ done"""
 
 def name_in_options(options: str) -> str:
     """Return the name in the value of SBD_OPTS, or "". pcs writes one; the last one counts."""
-    return "".join(re.findall(r"(?<![^\s\"'])-[czDPRTWZv]*n\s*([^\s\"']+)", options)[-1:])
+    names = re.findall(r"(?<![^\s\"'])-[czDPRTWZv]*n\s*([^\s\"']+)", options)
+    return names[-1] if names else ""
 
 
 def wrong_sbd_name(node: str, options: str, plugs: Collection[str] = ()) -> str:
     """Return why a node's SBD answers to another name, or "". A host map gives it `plugs`."""
     name = name_in_options(options)
-    if not name or name.lower() in (each.lower() for each in plugs or [node]):
+    if not name or name.lower() in (plug.lower() for plug in plugs or [node]):
         return ""
     return f"SBD on {node} takes the name {name}"

@@ -50,8 +50,11 @@ class Transition(NamedTuple):
 
     @property
     def roles(self) -> dict[tuple[str, str], str]:
-        """The new role of each resource that it has changed, by resource and node."""
-        return {(one.resource, one.node): ROLES[one.operation] for one in _in_order(self.actions)}
+        """The new role of each resource that this transition changes, by resource and node."""
+        return {
+            (action.resource, action.node): ROLES[action.operation]
+            for action in _in_order(self.actions)
+        }
 
 
 def transitions(cib: Xml, schedule: Callable[[Xml], tuple[bytes, bytes]]) -> Iterator[Transition]:
@@ -94,40 +97,48 @@ def went_well(result: Xml) -> bool:
 
 
 def _in_order(actions: list[Action]) -> list[Action]:
-    return [one for operation in ROLES for one in actions if one.operation == operation]
+    """Return the `actions` that change a role, in the order in which Pacemaker takes them."""
+    return [action for operation in ROLES for action in actions if action.operation == operation]
 
 
 def _carry_out(actions: list[Action], cib: Xml) -> None:
+    """Write into the status of `cib` that all `actions` have succeeded."""
     status = child(cib, "status")
-    states = {one.get("uname"): one for one in status.iterfind("node_state")}
-    for fencing in (one for one in actions if one.operation in FENCINGS and one.node in states):
-        if fencing.details.get("CRM_meta_stonith_action") == "on":
-            _note_unfencing(states[fencing.node], fencing.details)
+    states = {state.get("uname"): state for state in status.iterfind("node_state")}
+    for action in actions:
+        if action.operation not in FENCINGS or action.node not in states:
+            continue
+        if action.details.get("CRM_meta_stonith_action") == "on":
+            _note_unfencing(states[action.node], action.details)
         else:
-            take_down(cib, [fencing.node])
-    known = {(r.get("id"), n): r for n, one in states.items() for r in one.iter("lrm_resource")}
+            take_down(cib, [action.node])
+    histories = {
+        (history.get("id"), node): history
+        for node, state in states.items()
+        for history in state.iter("lrm_resource")
+    }
     for operation, node, resource in _in_order(actions):
         if node not in states:
             remote = {"id": node, "uname": node, "remote_node": "true"}
             states[node] = added(status, "node_state", remote)
-        if (copy := (resource["id"], node)) not in known:
-            histories = child(child(states[node], "lrm"), "lrm_resources")
-            known[copy] = added(histories, "lrm_resource", resource)
-        _note(known[copy], ROLES[operation])
+        if (copy := (resource["id"], node)) not in histories:
+            of_node = child(child(states[node], "lrm"), "lrm_resources")
+            histories[copy] = added(of_node, "lrm_resource", resource)
+        _note_role(histories[copy], ROLES[operation])
 
 
 def _note_unfencing(state: Xml, details: dict[str, str]) -> None:
     """Note that a node is unfenced: a second unfencing would restart its resources."""
-    passing = child(state, "transient_attributes")
-    set_value(passing, "instance_attributes", "#node-unfenced", "1")
+    transient = child(state, "transient_attributes")
+    set_value(transient, "instance_attributes", "#node-unfenced", "1")
     for kind in ("all", "secure"):
         digests = details.get(f"CRM_meta_digests_{kind}", "")
-        set_value(passing, "instance_attributes", f"#digests-{kind}", digests)
+        set_value(transient, "instance_attributes", f"#digests-{kind}", digests)
 
 
-def _note(history: Xml, role: str) -> None:
-    """Replace the `history` of a resource on a node. Failures stay, because they may ban it."""
-    history[:] = [one for one in history if not went_well(one)]
+def _note_role(history: Xml, role: str) -> None:
+    """Let the `history` of a resource on a node end in `role`. Failures stay: they may ban it."""
+    history[:] = [result for result in history if not went_well(result)]
     steps = ("stopped", role) if len(history) else (role,)  # only a stop ends a failure
     for call, step in enumerate(dict.fromkeys(steps), start=2**30):
         operation, interval, code = map(str, HISTORY[step])

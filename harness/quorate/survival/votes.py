@@ -14,8 +14,10 @@ TWO_NODE, TIE_BREAKER = "2Node", "AutoTieBreaker"
 def tie_breaker_among(ids: Iterable[str], setting: str) -> str:
     """Return the id that wins a tie: the lowest, the highest, or the first member in a list."""
     known = sorted(ids, key=int)
-    listed = {"": known, "lowest": known, "highest": known[::-1]}.get(setting, setting.split())
-    return next((each for each in listed if each in known), "")
+    by_preference = {"": known, "lowest": known, "highest": known[::-1]}.get(
+        setting, setting.split()
+    )
+    return next((node_id for node_id in by_preference if node_id in known), "")
 
 
 class Votes(NamedTuple):
@@ -58,8 +60,11 @@ class Votes(NamedTuple):
         return f"{lack}, because qnetd runs on {server}" if lack and has_device and server else lack
 
     def lack(self, side: set[str], *, device: bool = False, orderly: bool = False) -> str:
-        """Return why these ids alone have no quorum, or "" if they have it."""
-        total, needed = sum(self.of.get(each, 0) for each in side), self.needed
+        """Return why the ids in `side` have no quorum on their own, or "" if they have it.
+
+        `device` adds the votes of the quorum device. `orderly` means that the others have stopped.
+        """
+        total, needed = sum(self.of.get(node_id, 0) for node_id in side), self.needed
         if device and side.difference(self.unbacked):
             total += self.device
         if orderly and "AllowDownscale" in self.flags:
@@ -76,7 +81,7 @@ class Votes(NamedTuple):
         return why
 
     def _gets_device(self, side: set[str], *, contested: bool) -> bool:
-        """Return whether qnetd may vote for these ids. If `contested`, the others ask it too."""
+        """Return whether qnetd may vote for `side`. If `contested`, the other side asks it too."""
         if not self.device:
             return False
         is_last_man = self.setting("quorum.device.net.algorithm") == "lms"
