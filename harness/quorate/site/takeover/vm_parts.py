@@ -63,14 +63,16 @@ def of(site: Site, guest: Resource) -> list[Part]:
 @once
 def every(site: Site) -> list[Part]:
     """Return the parts of all VMs of the cluster, by the definition on each node."""
-    found: dict[tuple[Resource, str, str], Part] = {}
+    parts: dict[tuple[Resource, str, str], Part] = {}
     for guest in site.cib.of_type("VirtualDomain"):
         copies = (start_requirements.definition_on(site, guest, node) for node in site.running)
         for copy in filter(None, dict.fromkeys((site.definition_of(guest), *copies))):
             for need in needs_of_guest(copy.root):
-                part = Part(guest, need, copy.at(need.element), *_answer(site, guest, need))
-                found.setdefault((guest, need.noun, need.name), part)
-    return [*found.values()]
+                part = Part(
+                    guest, need, copy.at(need.element), *_answer_for_need(site, guest, need)
+                )
+                parts.setdefault((guest, need.noun, need.name), part)
+    return [*parts.values()]
 
 
 def maybe_shared(site: Site) -> list[Part]:
@@ -112,10 +114,12 @@ def possible_nodes(site: Site, guest: Resource) -> list[str]:
 
 
 def _may_move(site: Site, guest: Resource) -> bool:
+    """Return whether `guest` is a single VM that more than one node may run."""
     return not guest.is_clone and (len(possible_nodes(site, guest)) > 1 or not site.nodes)
 
 
-def _answer(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]:
+def _answer_for_need(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]:
+    """Return what a failover does to `need` of `guest`, and whether sound clusters have that too."""
     if need.kind == "exclusive":
         return "taken" if _is_taken(site, guest, need) else "on each node", False
     if need.noun == "network disk on":
@@ -123,7 +127,7 @@ def _answer(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]
         is_local = len(hosts) == 1 and member_at(site, hosts[0])
         return ("stays", False) if is_local else ("unknown", True)
     if need.noun == "volume":  # only libvirt knows where its pool is
-        return "unknown", any(one.type != "drbd" for one in storage_layers.below(site, guest))
+        return "unknown", any(layer.type != "drbd" for layer in storage_layers.below(site, guest))
     if need.name.startswith("/") and (
         answer := moved_paths.by_storage(site, moved_paths.resolved(site, need.name))
     ):
@@ -131,7 +135,7 @@ def _answer(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]
     if _is_missing(site, guest, need):
         return "missing", False
     if need.kind in ("data", "state"):
-        return _of_written(site, guest, moved_paths.resolved(site, need.name))
+        return _answer_for_written_path(site, guest, moved_paths.resolved(site, need.name))
     if need.kind == "device":
         is_by_name = need.noun == "listen address" and not re.fullmatch(r"[\d.]+|.*:.*", need.name)
         return "unknown" if is_by_name or _is_cluster_address(site, need.name) else "stays", False
@@ -145,7 +149,7 @@ def _is_taken(site: Site, guest: Resource, need: GuestNeed) -> bool:
     apart, nodes = site.constraints.apart.get(guest.id, {}), {*possible_nodes(site, guest)}
     neighbours = [
         (root, claims)
-        for other, (root, claims, places) in _claims(site).items()
+        for other, (root, claims, places) in _exclusive_needs(site).items()
         if other is not guest and other.id not in apart and (nodes & places or not site.nodes)
     ]
     others = (claim for _, claims in neighbours for claim in claims)
@@ -153,21 +157,23 @@ def _is_taken(site: Site, guest: Resource, need: GuestNeed) -> bool:
 
 
 @once
-def _claims(site: Site) -> dict[Resource, tuple[Element, list[GuestNeed], set[str]]]:
+def _exclusive_needs(site: Site) -> dict[Resource, tuple[Element, list[GuestNeed], set[str]]]:
     """Return for each VM its definition, its exclusive needs, and the nodes where it may run."""
-    found = {}
+    by_guest = {}
     for guest in site.cib.of_type("VirtualDomain"):
-        if own := site.definition_of(guest):
-            claims = [need for need in needs_of_guest(own.root) if need.kind == "exclusive"]
-            found[guest] = own.root, claims, {*possible_nodes(site, guest)}
-    return found
+        if definition := site.definition_of(guest):
+            claims = [need for need in needs_of_guest(definition.root) if need.kind == "exclusive"]
+            by_guest[guest] = definition.root, claims, {*possible_nodes(site, guest)}
+    return by_guest
 
 
 def _is_cluster_address(site: Site, address: str) -> bool:
-    return any(one.params["ip"].text == address for one in site.cib.of_type("IPaddr", "IPaddr2"))
+    return any(
+        resource.params["ip"].text == address for resource in site.cib.of_type("IPaddr", "IPaddr2")
+    )
 
 
-def _of_written(site: Site, guest: Resource, path: str) -> tuple[Answer, bool]:
+def _answer_for_written_path(site: Site, guest: Resource, path: str) -> tuple[Answer, bool]:
     """Return the answer for a path that no resource moves. That it exists proves nothing."""
     if moved_paths.is_beside_replicas(site, path) or storage_dependencies.providers(site, path):
         return "stays", False
@@ -183,26 +189,24 @@ def _of_written(site: Site, guest: Resource, path: str) -> tuple[Answer, bool]:
 
 
 def _is_shared(site: Site, guest: Resource, path: str) -> bool:
-    """Return whether each node has a path on a shared file system, or a disk with one serial."""
-    seen = [
-        site.running[node].paths.get(path)
-        for node in possible_nodes(site, guest)
-        if node in site.running
-    ]
-    if not seen or len(seen) < len(possible_nodes(site, guest)):
-        return False
-    return all(
-        one
-        and one.state == "there"
-        and (one.fstype in SHARED_FILE_SYSTEMS or BY_SERIAL.match(path))
-        for one in seen
-    )
+    """Return whether each node has `path` on a shared file system, or a disk with that serial."""
+    nodes = possible_nodes(site, guest)
+    for node in nodes:
+        seen = site.running[node].paths.get(path) if node in site.running else None
+        if not seen or seen.state != "there":
+            return False
+        if seen.fstype not in SHARED_FILE_SYSTEMS and not BY_SERIAL.match(path):
+            return False
+    return bool(nodes)
 
 
 def _is_missing(site: Site, guest: Resource, need: GuestNeed) -> bool:
+    """Return whether a node that may run `guest` was asked for `need`, and lacks it."""
     lacks = unmet_requirements.every(site)
-    own = (lack for node in possible_nodes(site, guest) for lack in lacks.get((guest, node), ()))
-    return any(lack.name == need.name for lack in own) if need.probe else False
+    guest_lacks = (
+        lack for node in possible_nodes(site, guest) for lack in lacks.get((guest, node), ())
+    )
+    return any(lack.name == need.name for lack in guest_lacks) if need.probe else False
 
 
 def _is_seen_everywhere(site: Site, guest: Resource, need: GuestNeed) -> bool:
@@ -212,7 +216,7 @@ def _is_seen_everywhere(site: Site, guest: Resource, need: GuestNeed) -> bool:
         return False
     seen = [site.running[node] for node in nodes]
     if need.probe == "path":
-        return all(own.paths.get(need.name, ("",))[0] == "there" for own in seen)
+        return all(running.paths.get(need.name, ("",))[0] == "there" for running in seen)
     if need.probe == "interface":
-        return all(need.name in own.interfaces for own in seen)
-    return all(need.name in own.networks("active") for own in seen)
+        return all(need.name in running.interfaces for running in seen)
+    return all(need.name in running.networks("active") for running in seen)
