@@ -219,7 +219,7 @@ def _apply(new: Site, old: Site) -> list[transition.Action] | None:
     if old.cib.whole and not new.cib.whole:  # all that it lacks would seem to stop
         raise tools.Failed(f"{new.cib.file} is only a part; name the whole new configuration")
     now = simulation.present(old)
-    then = simulation.STARTS_FROM[new] = transition.applied(new, old, now)
+    then = simulation.STARTS_FROM[new] = transition.state_after_change(new, old, now)
     return [*transition.actions(new, old, now, then)]
 
 

@@ -115,7 +115,7 @@ class _Stage:
         for edit in edits:
             text = in_xml(text, edit)
         site = self.site.with_cib(etree.fromstring(text))
-        state = transition.applied(site, self.acted_on, self.state)
+        state = transition.state_after_change(site, self.acted_on, self.state)
         actions = [*transition.actions(site, self.acted_on, self.state, state)]
         actions += _of_unpromoted_copies(site, self.state, state, actions)
         if not actions:

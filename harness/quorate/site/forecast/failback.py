@@ -53,7 +53,7 @@ def _is_lasting(site: Site, location: Element) -> bool:
     return read.isdisjoint(node_attributes.when_healthy(site))
 
 
-def of_companions(site: Site, resource: Resource) -> list[Preference]:
+def companion_preferences(site: Site, resource: Resource) -> list[Preference]:
     """Return the preferences of the others that a resource runs with, the strongest first."""
     ends = (
         end for end in site.constraints.companions.leaders(resource.id) if end.id != resource.id
@@ -71,22 +71,24 @@ def after_loss(site: Site, now: State, node: str, moved: Collection[str]) -> lis
     """
     if not any(_may_return(site, site.cib.resources[name], node) for name in moved):
         return []
-    without = simulation.after(site, now, lost=[node], standby=(), quorum=True)
-    again = simulation.returned(site, now, without, node).running
+    without = simulation.state_after_event(site, now, lost=[node], standby=(), quorum=True)
+    again = simulation.state_after_return(site, now, without, node).running
     return [name for name in moved if node in again.get(name, ())]
 
 
-def draws(site: Site, resource: Resource, node: str) -> bool:
+def draws_back(site: Site, resource: Resource, node: str) -> bool:
     """Return whether a resource that runs elsewhere goes to a node that returns.
 
     Raises:
         tools.Failed: crm_simulate gives no result.
     """
     now = simulation.present(site)
-    without = simulation.after(site, now, lost=(), standby=[node], quorum=True)
+    without = simulation.state_after_event(site, now, lost=(), standby=[node], quorum=True)
     if not without.running.get(resource.id):
         return False
-    return node in simulation.returned(site, now, without, node).running.get(resource.id, ())
+    return node in simulation.state_after_return(site, now, without, node).running.get(
+        resource.id, ()
+    )
 
 
 def _may_return(site: Site, resource: Resource, node: str) -> bool:

@@ -244,7 +244,9 @@ def _simulate_event(site: Site, now: State, forecast: Forecast) -> Forecast:
     """Ask the scheduler about the event of `forecast`, and write in the fates and the memory."""
     lost = forecast.nodes if forecast.event == "power" else ()
     standby = () if forecast.event == "power" else forecast.nodes
-    after = simulation.after(site, now, lost=lost, standby=standby, quorum=forecast.quorate)
+    after = simulation.state_after_event(
+        site, now, lost=lost, standby=standby, quorum=forecast.quorate
+    )
     concerned = {*now.running}
     if not forecast.unfenced:
         concerned.update(after.running)

@@ -86,7 +86,7 @@ def present(site: Site) -> State:
     return state
 
 
-def after(
+def state_after_event(
     site: Site, now: State, *, lost: Collection[str], standby: Collection[str], quorum: bool
 ) -> State:
     """Return the state after the nodes `lost` have lost power, and others went into `standby`.
@@ -107,7 +107,7 @@ def after(
     unreachable = _lose_pings(site, root, lost, now)
     with now.lock:
         if now.spare is None:
-            now.spare = spare_nodes.alike(site, now.usable, now.active)
+            now.spare = spare_nodes.interchangeable_groups(site, now.usable, now.active)
         stand_ins = spare_nodes.stand_ins(now.spare, lost, standby)
         lost = frozenset(stand_ins.get(node, node) for node in lost)
         standby = frozenset(stand_ins.get(node, node) for node in standby)
@@ -167,7 +167,7 @@ def _lose_pings(
     return possible_bans
 
 
-def returned(site: Site, before: State, without: State, node: str) -> State:
+def state_after_return(site: Site, before: State, without: State, node: str) -> State:
     """Return the state after a node is back from a loss or a standby, with its old attributes.
 
     Raises:

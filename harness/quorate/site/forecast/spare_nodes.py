@@ -12,7 +12,9 @@ from quorate.site.site import Site
 from quorate.site.takeover import obstacles
 
 
-def alike(site: Site, usable: list[str], active: Mapping[str, list[str]]) -> list[list[str]]:
+def interchangeable_groups(
+    site: Site, usable: list[str], active: Mapping[str, list[str]]
+) -> list[list[str]]:
     """Return the `usable` nodes that can take no service, grouped by the clones that they run."""
     counted = _resources_that_matter(site)
     barred = {(obstacle.resource.id, obstacle.node) for obstacle in obstacles.lasting(site)}

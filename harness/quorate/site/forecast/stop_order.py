@@ -14,7 +14,7 @@ from quorate.survival.cib_edits import put_in_standby
 from quorate.survival.transitions import synapses
 
 
-def too_early(site: Site) -> Iterator[tuple[Resource, Resource]]:
+def storage_stopped_too_early(site: Site) -> Iterator[tuple[Resource, Resource]]:
     """Yield each resource with its storage, if that is stopped or demoted without waiting for it.
 
     Raises:

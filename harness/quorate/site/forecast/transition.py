@@ -30,7 +30,7 @@ class Action:
     after: tuple[str, ...]
 
 
-def applied(new: Site, old: Site, now: State) -> State:
+def state_after_change(new: Site, old: Site, now: State) -> State:
     """Return the state after the old site, as it runs `now`, has got the new configuration.
 
     Raises:

@@ -193,7 +193,7 @@ def stop_order_missing(site: Site) -> Hits:
     """
     if not (site.cib.whole and site.nodes):
         return
-    for user, disk in stop_order.too_early(site):
+    for user, disk in stop_order.storage_stopped_too_early(site):
         if link := site.constraints.orders.leaders(user.id).get(End(disk.id, disk.is_promotable)):
             yield Hit(
                 site.cib.at(link.element),

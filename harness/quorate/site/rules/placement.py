@@ -171,7 +171,7 @@ def _preference_that_wins(site: Site, guest: Resource) -> failback.Preference | 
     stickiness = guest.meta["resource-stickiness"].number * group_size
     if preference and preference.lead > stickiness >= 0:
         return preference
-    for preference in failback.of_companions(site, guest):
-        if failback.draws(site, guest, preference.node):
+    for preference in failback.companion_preferences(site, guest):
+        if failback.draws_back(site, guest, preference.node):
             return preference
     return None

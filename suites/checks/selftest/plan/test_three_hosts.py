@@ -27,7 +27,7 @@ def test_the_scheduler_agrees_with_what_must_follow_a_power_cut(lab, tmp_path, m
     now = simulation.present(site)
     assert {guest: now.running[guest][0] for guest in hosts} == hosts
     for node in lab.topology.data_nodes:
-        after = simulation.after(site, now, lost=[node.name], standby=[], quorum=True)
+        after = simulation.state_after_event(site, now, lost=[node.name], standby=[], quorum=True)
         for guest, fate in consequences(lab.topology, hosts, q.PowerOff(node)).guests.items():
             assert after.running[guest][0] in fate.nodes
 

@@ -61,7 +61,9 @@ CHANGES = {
 def done(new_path, old_path):
     new, old = (Site(clusters([path])[0]) for path in (new_path, old_path))
     now = present(old)
-    return [*actions([*transition.actions(new, old, now, transition.applied(new, old, now))])]
+    return [
+        *actions([*transition.actions(new, old, now, transition.state_after_change(new, old, now))])
+    ]
 
 
 @pytest.mark.parametrize(("old", "new", "wanted"), CHANGES.values(), ids=CHANGES)

@@ -41,7 +41,7 @@ def test_the_scheduler_keeps_a_threshold_that_can_count(tmp_path, monkeypatch, f
     limit = "crm.txt | rsc_defaults | rsc_defaults migration-threshold=3"
     found = checked(edited(tmp_path, limit, *[count] * bool(failures)))
     site, now = found.site, simulation.present(found.site)
-    after = simulation.after(site, now, lost=["east"], standby=(), quorum=True)
+    after = simulation.state_after_event(site, now, lost=["east"], standby=(), quorum=True)
     assert after.running.get("mail") == nodes
     monkeypatch.setattr(simulation, "_drop_thresholds", lambda _: None)
     assert checked(tmp_path).forecasts == found.forecasts
