@@ -99,8 +99,8 @@ def state_after_event(
     left = {*now.usable} - {*lost, *standby}
     hindering = [
         *obstacles.out_of_sync(site, now.active, now.running, left),
-        *obstacles.stale(site, now.active, now.running),
-        *obstacles.without(site, lost, now.online, now.active, now.running),
+        *obstacles.stale_replicas(site, now.active, now.running),
+        *obstacles.after_power_cut(site, lost, now.online, now.active, now.running),
     ]
     root = etree.fromstring(now.cib)
     barred = _add_bans(root, hindering)

@@ -12,7 +12,7 @@ from quorate.site.takeover import start_requirements
 LOCAL_FILE_SYSTEMS = ("ext2", "ext3", "ext4", "xfs", "btrfs")
 
 
-def resolved(site: Site, path: str) -> str:
+def resolve_link(site: Site, path: str) -> str:
     """Return where the link `path` leads on the nodes, if that is the cluster's storage."""
     targets = (
         running.paths[path].target for running in site.running.values() if path in running.paths

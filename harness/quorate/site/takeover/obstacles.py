@@ -113,7 +113,7 @@ def meant_drbd(site: Site, replica: Resource) -> str:
     return nearest(replica.params["drbd_resource"].text.lower(), sorted(unused))
 
 
-def stale(site: Site, active: Nodes, promoted: Nodes) -> Iterator[Obstacle]:
+def stale_replicas(site: Site, active: Nodes, promoted: Nodes) -> Iterator[Obstacle]:
     """Yield the replicas that do not get today's writes, or run without their files."""
     for obstacle in lasting(site):
         resource = obstacle.resource
@@ -164,7 +164,7 @@ def out_of_sync(
                 yield Obstacle("promotion", user, node, f"the replica on {node} {copy.state}")
 
 
-def without(
+def after_power_cut(
     site: Site, lost: Collection[str], online: Collection[str], active: Nodes, promoted: Nodes
 ) -> Iterator[Obstacle]:
     """Yield what cannot run or be primary after the `lost` nodes have lost power."""

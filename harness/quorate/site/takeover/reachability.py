@@ -123,7 +123,7 @@ class _Move(NamedTuple):
                 yield Offer(self.resource, listener)
 
     def _is_owner(self, server: Resource, listener: Listener) -> bool:
-        return servers.is_of(self.site, server, self.active, listener)
+        return servers.owns_socket(self.site, server, self.active, listener)
 
     def _is_outside(self, listener: Listener) -> bool:
         """Return whether `listener` belongs to a known server that no resource starts."""

@@ -114,9 +114,11 @@ def own_listens(site: Site, resource: Resource, node: str) -> list[tuple[Place, 
 def _ports_taken(site: Site, resource: Resource, node: str, active: str) -> Iterator[Refusal]:
     """Yield the ports that `resource` has on the `active` node, and others have on `node`."""
     on_active = site.running[active].sockets.listeners
-    needed = [listener for listener in on_active if servers.is_of(site, resource, active, listener)]
+    needed = [
+        listener for listener in on_active if servers.owns_socket(site, resource, active, listener)
+    ]
     for other in site.running[node].sockets.listeners:
-        is_foreign = not servers.is_of(site, resource, node, other)
+        is_foreign = not servers.owns_socket(site, resource, node, other)
         # One that shares the port on the active node too is no obstacle.
         if (
             is_foreign

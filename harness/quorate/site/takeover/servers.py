@@ -70,7 +70,7 @@ def runs_on(site: Site, resource: Resource) -> list[str]:
     return [node for node in site.running if (resource.id, node) in _running_copies(site)]
 
 
-def is_of(site: Site, resource: Resource, node: str, listener: Listener) -> bool:
+def owns_socket(site: Site, resource: Resource, node: str, listener: Listener) -> bool:
     """Return whether `listener` on `node` is a socket of the server that `resource` starts."""
     if kind := kind_of(resource):
         in_kernel = not listener.program and listener.port == kind.port

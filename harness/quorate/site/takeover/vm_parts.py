@@ -129,13 +129,13 @@ def _answer_for_need(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answ
     if need.noun == "volume":  # only libvirt knows where its pool is
         return "unknown", any(layer.type != "drbd" for layer in storage_layers.below(site, guest))
     if need.name.startswith("/") and (
-        answer := moved_paths.by_storage(site, moved_paths.resolved(site, need.name))
+        answer := moved_paths.by_storage(site, moved_paths.resolve_link(site, need.name))
     ):
         return answer, False
     if _is_missing(site, guest, need):
         return "missing", False
     if need.kind in ("data", "state"):
-        return _answer_for_written_path(site, guest, moved_paths.resolved(site, need.name))
+        return _answer_for_written_path(site, guest, moved_paths.resolve_link(site, need.name))
     if need.kind == "device":
         is_by_name = need.noun == "listen address" and not re.fullmatch(r"[\d.]+|.*:.*", need.name)
         return "unknown" if is_by_name or _is_cluster_address(site, need.name) else "stays", False
