@@ -25,7 +25,7 @@ def preference(site: Site, end: End) -> Preference | None:
     """Return the preference of a resource or of its promoted role; None if all nodes are equal."""
     lasting = [
         location
-        for location in locations.of(site, end.id)
+        for location in locations.scores_of(site, end.id)
         if (end.promoted or not location.promoted) and _is_lasting(site, location.element)
     ]
     scores = {

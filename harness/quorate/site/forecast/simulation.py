@@ -156,7 +156,7 @@ def _lose_pings(
 ) -> dict[Copy, Obstacle]:
     """Lower the attributes of pings to lost nodes. Whether that bans anything, the rules say."""
     possible_bans = {}
-    for name, points, targets in node_dependencies.falling(site, lost, now.running):
+    for name, points, targets in node_dependencies.falling_pings(site, lost, now.running):
         for state in root.iterfind("status/node_state"):
             node = state.get("uname", "")
             for pair in (pair for pair in state.iter("nvpair") if pair.get("name") == name):

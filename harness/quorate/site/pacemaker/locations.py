@@ -31,7 +31,7 @@ class Location(NamedTuple):
     """False if the rule reads what only the running cluster knows. The score is then 0."""
 
 
-def of(site: Site, name: str) -> list[Location]:
+def scores_of(site: Site, name: str) -> list[Location]:
     """Return what each location constraint adds to the score of the primitive `name`.
 
     Raises:
@@ -54,7 +54,7 @@ def _cached_locations(_: Site) -> dict[str, list[Location]]:
 
 def ban(site: Site, name: str, node: str, *, promoted: bool = False) -> str:
     """Return what keeps the primitive `name` from `node`, or "". Any sum below 0 does."""
-    everywhere = of(site, name)
+    everywhere = scores_of(site, name)
     on_node = [at for at in everywhere if at.node == node and (promoted or not at.promoted)]
     if on_node:
         worst = min(on_node, key=lambda location: location.score)
@@ -77,7 +77,7 @@ def allowed(site: Site, name: str) -> list[str]:
 
 def preferred(site: Site, name: str) -> str:
     """Return the member on which a primitive has the highest score, or "" in a tie."""
-    scores = of(site, name)
+    scores = scores_of(site, name)
     sums = {node: sum(at.score for at in scores if at.node == node) for node in site.nodes}
     best = [node for node in sums if sums[node] == max(sums.values())]
     return best[0] if len(best) == 1 else ""
@@ -93,7 +93,7 @@ def is_allowed(site: Site, resource: Resource, node: str) -> bool:
     """Return whether surely no constraint keeps a resource, or what it runs with, from a node."""
     return not any(
         ban(site, end.id, node, promoted=end.promoted)
-        or not all(at.known for at in of(site, end.id))
+        or not all(at.known for at in scores_of(site, end.id))
         for end in (End(resource.id), *site.constraints.firm_colocations.leaders(resource.id))
     )
 

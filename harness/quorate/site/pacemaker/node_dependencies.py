@@ -17,7 +17,7 @@ SERVERS = {
 
 
 @once
-def on_servers(site: Site) -> list[tuple[Resource, str]]:
+def served_by_members(site: Site) -> list[tuple[Resource, str]]:
     """Return each resource whose file server or iSCSI target is a member, with that member."""
     dependents = []
     for user in site.cib.of_type(*SERVERS):
@@ -53,7 +53,7 @@ def readers(site: Site, attribute: str) -> list[Resource]:
     return resources
 
 
-def falling(
+def falling_pings(
     site: Site, lost: Collection[str], running: Mapping[str, Collection[str]]
 ) -> Iterator[tuple[str, int, str]]:
     """Yield each ping attribute that falls with the `lost` nodes, by how much, and its targets."""

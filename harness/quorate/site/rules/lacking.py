@@ -172,7 +172,7 @@ def resource_needs_node(site: Site) -> Hits:
     Ping a host outside the cluster, such as the router: `crm_resource -r PING -p host_list -v
     ROUTER`. Give ID a server outside the cluster, or one with an address that fails over.
     """
-    for user, server in node_dependencies.on_servers(site):
+    for user, server in node_dependencies.served_by_members(site):
         text = f"{user.id} has its server on {server}"
         yield Hit(user.place, text, Subject(user.id, server), names={"PING": None, "ID": user.id})
     for attribute, ping in node_dependencies.pings(site).items():

@@ -168,7 +168,7 @@ def after_power_cut(
     site: Site, lost: Collection[str], online: Collection[str], active: Nodes, promoted: Nodes
 ) -> Iterator[Obstacle]:
     """Yield what cannot run or be primary after the `lost` nodes have lost power."""
-    for user, server in node_dependencies.on_servers(site):
+    for user, server in node_dependencies.served_by_members(site):
         for node in site.nodes if server in lost else ():
             yield Obstacle("lost node", user, node, f"its server is {server}")
     ignores_quorum = site.options["no-quorum-policy"].is_("ignore")
