@@ -57,7 +57,7 @@ def stand_ins(
 
     In the group [a, b], the loss of b gives {b: a, a: b}.
     """
-    parts = {}
+    parts: dict[str, str] = {}
     for group in groups:
         hit_first = sorted(group, key=lambda node: (node not in lost, node not in standby))
         parts.update(zip(hit_first, group, strict=True))
