@@ -119,7 +119,7 @@ def _may_move(site: Site, guest: Resource) -> bool:
 
 
 def _answer_for_need(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]:
-    """Return what a failover does to `need` of `guest`, and whether sound clusters have that too."""
+    """Return what a failover does to `need` of `guest`, and whether that is usual."""
     if need.kind == "exclusive":
         return "taken" if _is_taken(site, guest, need) else "on each node", False
     if need.noun == "network disk on":
