@@ -29,7 +29,7 @@ def forecast(monkeypatch, nodes):
 def test_more_nodes_without_a_replica_cost_no_more_questions(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     (_, few), (forecasts, many) = forecast(monkeypatch, 4), forecast(monkeypatch, 6)
-    monkeypatch.setattr(spare_nodes, "alike", lambda *_: [])
+    monkeypatch.setattr(spare_nodes, "interchangeable_groups", lambda *_: [])
     each_on_its_own, more = forecast(monkeypatch, 6)
     assert forecasts == each_on_its_own
     assert few == many < more
