@@ -25,7 +25,7 @@ from quorate.plan.plan import Plan
 from quorate.plan.sizes import Sizes
 from quorate.plan.twin import WRAPPER
 from quorate.runs.rows import Row, Standing, row_name
-from quorate.site import node_settings
+from quorate.site import node_settings, paused_vms
 from quorate.site.check.check import secrets_of
 from quorate.site.node_settings import units
 from quorate.site.read.source import Source
@@ -248,6 +248,8 @@ def _safe_line(line: str) -> str:
 
 def _other_settings(source: Source) -> str:
     """Return a file without its comments, and without the settings that have their own rows."""
+    if source.text.split() == paused_vms.SCRIPT.split():  # each twin has it
+        return ""
     if source.kind == "setting":
         known = "|".join([*(one.line for one in node_settings.SETTINGS.values()), BESIDE_A_SETTING])
         return re.sub(rf"(?m)^\s*(?:{known}|#).*", "", source.text)

@@ -25,7 +25,7 @@ OF_SERVICES = """config xmfile hypervisor migration_transport migrate_options fo
     repeat_count repeat_interval server configfile conffile extraconf config_dir named_config
     envfiles statusurl httpd bin binary binfile binpath bindir pgctl psql pgdata pgport pgdba
     datadir start_opts rep_mode node_list user group system_user pid pidfile identity_file key_file
-    allow_stonith_disabled autoset_utilization_hv_memory"""
+    allow_stonith_disabled autoset_utilization_hv_memory monitor_scripts"""
 NAMES = frozenset(
     f"{OF_PACEMAKER} {OF_DEVICES} {OF_STORAGE} {OF_SERVICES}".replace("_", "-").split()
 )

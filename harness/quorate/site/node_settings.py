@@ -50,6 +50,9 @@ SETTINGS = {
     "sched_rr_timeslice_ms": Setting(
         "corosync-holds-cpu", r"sysctl\.", r"-?kernel[./]sched_rr_timeslice_ms *= *(\d+)"
     ),
+    "tcp_mtu_probing": Setting(
+        "large-packets-lost", r"sysctl\.", r"-?net[./]ipv4[./]tcp_mtu_probing *= *(\d+)"
+    ),
 }
 
 

@@ -78,7 +78,8 @@ printf '%s\n' "$text" | grep 'name="config"' | sed -n 's/.* value="\(\/[^"]*\)".
 files /etc/corosync/corosync.conf /etc/drbd.conf /etc/drbd.d/*.conf /etc/drbd.d/*.res \
     /etc/libvirt/qemu/*.xml /etc/libvirt/qemu/autostart/*.xml /etc/hosts \
     /etc/default/sbd /etc/sysconfig/sbd /etc/lvm/lvm.conf /etc/lvm/lvmlocal.conf \
-    /proc/meminfo /sys/kernel/mm/lru_gen/min_ttl_ms /proc/sys/kernel/sched_rr_timeslice_ms
+    /proc/meminfo /sys/kernel/mm/lru_gen/min_ttl_ms /proc/sys/kernel/sched_rr_timeslice_ms \
+    /proc/sys/net/ipv4/tcp_mtu_probing
 other_drbd_files 2>/dev/null | while read -r file; do files "$file"; done
 # These files may hold keys, so only the lines about bridges leave the node.
 for file in /etc/network/interfaces /etc/network/interfaces.d/* /etc/systemd/network/*.netdev; do
@@ -100,7 +101,7 @@ done
 output systemctl_show.txt systemctl show corosync pacemaker drbd libvirt-guests \
     --property=Id,UnitFileState,OOMScoreAdjust,CPUWeight,TimeoutStopUSec,DropInPaths
 # A drop-in may hold a password, so only the lines about the cluster leave the node.
-known='^\s*(\[Service]|(OOMScoreAdjust|CPUWeight|TimeoutSt(art|op)Sec)=|-?kernel.sched_rr_timeslice_ms|w\S*\s+/sys/kernel/mm/)'
+known='^\s*(\[Service]|(OOMScoreAdjust|CPUWeight|TimeoutSt(art|op)Sec)=|-?kernel.sched_rr_timeslice_ms|-?net.ipv4.tcp_mtu_probing|w\S*\s+/sys/kernel/mm/)'
 delay="^\s*ExecStartPre=(\S*sleep [0-9]+|\S*udevadm wait \S+ /dev/kvm|/bin/sh -c 'until [^;]*/proc/uptime[^;]*; do sleep 1; done')$"
 for file in /etc/systemd/system/corosync.service.d/*.conf /etc/systemd/system/pacemaker.service.d/*.conf \
     /etc/systemd/system/libvirtd.service.d/*.conf /etc/sysctl.conf /etc/sysctl.d/*.conf /etc/tmpfiles.d/*.conf; do

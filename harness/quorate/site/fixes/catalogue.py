@@ -76,4 +76,5 @@ def precautions(site: Site) -> Iterator[Fix]:
         return
     for rule_name, hit in protection.unseen_settings(site):
         fix = fix_for(site, RULES[rule_name], [hit])
-        yield replace(fix, price=f"{fix.price} {UNKNOWN}".strip())
+        if fix.edits or fix.by_hand:
+            yield replace(fix, price=f"{fix.price} {UNKNOWN}".strip())

@@ -70,6 +70,8 @@ def _phrase(site: Site, edit: Edit) -> str:
         return f"type `echo {edit.new} > {edit.name}`"
     if edit.kind == "file" and edit.hint:
         return f"install the output of `{edit.hint}` as {edit.name} with mode 755"
+    if edit.kind == "file" and edit.new.startswith("#!"):
+        return f"install the script that `quorate check --fixes` writes as {edit.name}"
     if edit.kind == "file":
         return f"write {listed([f'`{line}`' for line in edit.new.splitlines()])} into {edit.name}"
     if edit.kind == "vm":

@@ -9,9 +9,9 @@ BY_NAME = {
     "sbd": r"sbd",
     "units": r"systemctl_show[^/]*",
     "meminfo": r"meminfo(\.txt)?",
-    "kernel": r"min_ttl_ms|sched_rr_timeslice_ms",
+    "kernel": r"min_ttl_ms|sched_rr_timeslice_ms|tcp_mtu_probing",
     "setting": r"((corosync|pacemaker|libvirtd)\.service|tmpfiles|sysctl)\.d/[^/]+\.conf"
-    r"|etc/sysctl\.conf",
+    r"|etc/sysctl\.conf|resume-paused-vm",
     "missing": r"missing-handlers\.txt",
     "unreadable": r"unreadable\.txt",
     "ignore": r"\.quorate-ignore",

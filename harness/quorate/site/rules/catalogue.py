@@ -35,6 +35,7 @@ from quorate.site.rules import (
     primaries,
     protection,
     quorum,
+    rare_faults,
     refusals,
     refused_commands,
     replicas,
@@ -96,6 +97,7 @@ MODULES = (
     guests,
     nodes,
     protection,
+    rare_faults,
     upgrade,
     upgrade_stack,
 )

@@ -10,7 +10,7 @@ from quorate.site.edits.node_files import drop_in_path, node_file, nodes_with_fi
 from quorate.site.pacemaker import sbd
 from quorate.site.read.cib import Value
 from quorate.site.read.source import Place
-from quorate.site.rules import proofs
+from quorate.site.rules import proofs, rare_faults
 from quorate.site.rules.hit import Hit, Hits, file_subject
 from quorate.site.rules.rule import rule
 from quorate.site.site import Site
@@ -175,6 +175,7 @@ EDITS_OF_SETTINGS: frozendict[str, Callable[[Site, Nodes], Edits]] = frozendict(
         "CPUWeight": _cpu_weight,
         "min_ttl_ms": _keep_used_pages,
         "sched_rr_timeslice_ms": _time_slice,
+        "tcp_mtu_probing": rare_faults.probe_the_mtu,
     }
 )
 """For each of `node_settings.SETTINGS`, the function that gives it to some nodes."""

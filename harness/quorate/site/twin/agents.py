@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 
 from quorate.plan.plan import Plan
+from quorate.site import paused_vms
 from quorate.site.read.cib import Resource
 from quorate.site.site import Site
 from quorate.site.topology.topology import volume_of
@@ -38,6 +39,8 @@ def of_vm(vm: Workload, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]
         notes.replaced.add("Live migration goes over SSH and the backplane", vm.name)
         if "--unsafe" in vm.owner.params["migrate_options"].text:
             params["migrate_options"] = "--unsafe"
+    if vm.owner.params["monitor_scripts"].text == paused_vms.PATH:  # the lab installs that script
+        params["monitor_scripts"] = paused_vms.PATH
     agent = "ocf:heartbeat:VirtualDomain"
     yield (
         vm.id,

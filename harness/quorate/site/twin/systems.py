@@ -11,7 +11,7 @@ from quorate.site.twin.notes import Notes
 from quorate.site.twin.versions import collected
 
 PACEMAKER = {"bookworm": "2.1.5", "trixie": "3.0.0"}
-FOLLOWED = tuple(setting.rule for setting in SETTINGS.values())
+FOLLOWED = (*(setting.rule for setting in SETTINGS.values()), "fencing-confirmed-late")
 """The rules of `quorate check` about the settings that `remedies_of` copies."""
 
 
@@ -46,6 +46,9 @@ def remedies_of(site: Site, notes: Notes) -> tuple[list[str], dict[str, Any]]:
         name for name, one in SETTINGS.items() if one.rule in node_settings.unknown(site)
     ]:
         notes.replaced.add("Without `quorate collect`, Debian's default is assumed for", *unknown)
+    if own["tcp_mtu_probing"]:
+        notes.own.add("The nodes", f"tcp_mtu_probing {own['tcp_mtu_probing']}")
+        keys["twin"]["tcp_mtu_probing"] = min(2, own["tcp_mtu_probing"])
     if weight:
         notes.own.add("The nodes", f"CPUWeight={weight}")
         components.append("processor")

@@ -30,6 +30,7 @@ PLACES = {
 }
 KERNEL = dict(zip(MEMORY, ("0x0007", "0", "[always] madvise never"), strict=True))
 KERNEL["/proc/sys/kernel/sched_rr_timeslice_ms"] = "100"
+KERNEL["/proc/sys/net/ipv4/tcp_mtu_probing"] = "0"
 PROC_DRBD = "version: {} (api:1/proto:86-101)\n"
 SCRIPTS = [f"crm-{what}-peer{nine}.sh" for what in ("fence", "unfence") for nine in ("", ".9")]
 LOGS = 'echo "${0##*/} $*" >> "$HOME/calls"'

@@ -39,6 +39,7 @@ from quorate.record.timeline import Record
 from quorate.report.failure import state
 from quorate.risks.file import NAME, parse_risks, read_risks
 from quorate.risks.risk import Risk
+from quorate.site.rules.catalogue import RULES
 
 from suites.checks.selftest.doctored import (
     at,
@@ -325,6 +326,15 @@ def test_each_limit_has_evidence_and_a_bound_and_each_failure_a_fix():
         has_bound = cause.lengthens or cause.most or cause.within or cause.subject.endswith(": 1")
         assert cause.verdict != "limit" or (cause.evidence and has_bound), cause.name
         assert cause.verdict != "fail" or cause.fix, cause.name
+
+
+def test_each_cause_with_a_setting_names_a_rule_of_check_that_has_a_fix_and_a_proof():
+    for cause in TABLE:
+        assert bool(cause.check_rule) == (cause.verdict == "fail"), cause.name
+        if cause.check_rule:
+            rule = RULES[cause.check_rule]
+            assert rule.fix, cause.name
+            assert rule.proved_by, cause.name
 
 
 def test_each_check_of_a_cause_is_used_and_exists():

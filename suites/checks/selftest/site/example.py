@@ -8,6 +8,13 @@ from quorate.site.read.crm_text import statements
 
 EXAMPLE = CHECKOUT / "examples" / "cluster"
 WRAPPER = '/usr/local/sbin/fence-peer";  # from `quorate fence-peer`'
+OF_THE_OLD_LAB = {
+    "paused-vm-unnoticed",
+    "stalled-disk-unnoticed",
+    "resync-target-promoted",
+    "fence-device-stays-stopped",
+}
+"""The notes that each captured collection of the lab has."""
 THIRD = (
     "crm.txt | | node 3: third\\nlocation no-disk disks -inf: third",
     "corosync.conf | two_node: 1 |",

@@ -12,7 +12,7 @@ import pytest
 from lxml import html
 from quorate.errors import Exit, InputError
 
-from suites.checks.selftest.site.example import EXAMPLE, edited, found
+from suites.checks.selftest.site.example import EXAMPLE, OF_THE_OLD_LAB, edited, found
 
 EDITS = (
     "crm.txt | enabled=true | enabled=false",
@@ -77,9 +77,12 @@ def test_what_drbdadm_dumps_does_not_contradict_the_files_that_it_has_read(tmp_p
     dump = (captured / "drbd_info.txt").read_text().split("drbd.conf\n")[1].partition("---")[0]
     (tmp_path / "alpha.dump").write_text(dump)
     # This collection is older than the question for the VMs' kernels.
-    assert {rule for rule, _ in found(tmp_path)} == {"vm-part-unknown"}
+    assert {rule for rule, _ in found(tmp_path)} == {"vm-part-unknown", *OF_THE_OLD_LAB}
     (tmp_path / "bravo.dump").write_text(dump.replace("crc32c", "sha1"))
-    assert {rule for rule, _ in found(tmp_path)} == {"files-differ", "vm-part-unknown"}
+    assert {rule for rule, _ in found(tmp_path)} - OF_THE_OLD_LAB == {
+        "files-differ",
+        "vm-part-unknown",
+    }
 
 
 def test_nothing_that_a_file_names_is_run_or_read(tmp_path, quorate):

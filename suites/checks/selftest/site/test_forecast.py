@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 from quorate.report.site_words import event, outcome
 
-from suites.checks.selftest.site.example import EXAMPLE, THIRD, checked, edited
+from suites.checks.selftest.site.example import EXAMPLE, OF_THE_OLD_LAB, THIRD, checked, edited
 
 pytestmark = pytest.mark.programs
 CUT = "If east loses power now"
@@ -87,7 +87,8 @@ def test_all_nodes_but_one_go_into_standby(tmp_path):
 def test_the_labs_own_files_with_the_state_of_pacemaker_3():
     collected = Path(__file__).parents[1] / "captured" / "collected.tar.xz"
     # This collection is older than the question for the VMs' kernels.
-    [finding] = checked(collected, forecast=False).findings
+    findings = checked(collected, forecast=False).findings
+    [finding] = [finding for finding in findings if finding.rule.name not in OF_THE_OLD_LAB]
     assert all("the file /srv/media/" in spot.text for spot in finding.remarks)
     assert forecast_lines(collected)["If bravo loses power now"][:4] == [
         "arbiter fences it with fence-bravo",
