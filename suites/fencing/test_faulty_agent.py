@@ -136,4 +136,5 @@ def test_fenced_node_that_returns_before_the_confirmation_joins(
         cluster.wait_until(fenced(host) & runs_on(guest, peer))
         for client in clients.values():  # the next wait may fail at once, and end the test
             client.wait_until_answered()
-        cluster.wait_until(online([host]), within=timings.rejoin_patience / 8)
+        start_delay = timedelta(seconds=cluster.plan.twin.start_delay_s)
+        cluster.wait_until(online([host]), within=timings.rejoin_patience / 8 + start_delay)
