@@ -94,7 +94,9 @@ def test_what_cannot_be_read_is_named_and_is_no_pass(nodes, quorate):
     hidden = "./etc/hosts, ./etc/libvirt/qemu;"
     quorate("collect", "east", "--ssh=sh ssh").refuses(f"east: cannot read {hidden}", Exit.LAB)
     done = quorate("check", "cluster")
-    assert hidden in done.out.splitlines()[1]
+    _, verdict, not_read, *_ = done.out.splitlines()
+    assert "is not known" in verdict
+    assert hidden in not_read
     assert done.code != Exit.OK
 
 
