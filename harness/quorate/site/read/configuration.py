@@ -111,7 +111,10 @@ class Configuration:
         if tops[0].tag in ("cib", "configuration"):
             self.cibs += [_cib(top, source) for top in tops]
             return []
-        return [Step(xml.place_of(source.name, one), "XML", partial(_insert, one)) for one in tops]
+        return [
+            Step(xml.place_of(source.name, element), "XML", partial(_insert, element))
+            for element in _without_query_wrappers(tops)
+        ]
 
     def _join(self, parts: list[Fragment]) -> list[Cib]:
         """Apply the parts to a CIB beside them, or join them. Return the copies to compare."""
@@ -159,6 +162,15 @@ def _left_out(file: str, numbers: list[int]) -> str:
     more = f" and {len(lines) - 12} more" if lines[12:] else ""
     which = f"{'Lines' if lines[1:] else 'Line'} {', '.join(lines[:12])}{more}"
     return f"{which} of {file}: neither configuration nor a command for Pacemaker"
+
+
+def _without_query_wrappers(tops: list[xml.Element]) -> Iterator[xml.Element]:
+    """Yield the elements of a file. `cibadmin --xpath` wraps several matches in <xpath-query>."""
+    for top in tops:
+        if top.tag == "xpath-query":
+            yield from top
+        else:
+            yield top
 
 
 def _insert(element: xml.Element, draft: Draft) -> None:

@@ -173,3 +173,11 @@ def test_a_command_for_maintenance_is_certain_in_a_script_and_not_in_a_guide(
     guide = checked(tmp_path / "a", ours=CRM, guide=f"Before your work:\n```\n{command}\n```\n")
     script = checked(tmp_path / "b", ours=CRM, script=f"#!/bin/sh\n{command}\n")
     assert rule in {one.rule.name for one in guide.of("warning")} & {*errors(script)}
+
+
+def test_the_matches_of_an_xpath_query_are_constraints(tmp_path):
+    ban = '<rsc_location id="{0}" rsc="mail" node="{0}" score="-5"/>'
+    answer = f"<xpath-query>\n{ban.format('east')}\n{ban.format('west')}\n</xpath-query>\n"
+    site = site_of(tmp_path, CRM, f"$ cibadmin --query --xpath //rsc_location\n{answer}")
+    assert {"east", "west"} <= {ban.get("id") for ban in site.cib.find("constraints/*")}
+    assert site.cib.find("xpath-query") == []
