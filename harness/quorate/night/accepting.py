@@ -8,7 +8,8 @@ from pathlib import Path
 from quorate.errors import InputError
 from quorate.judge.accepted import bounded_value
 from quorate.judge.judgement import Breach, Judgement, Verdict
-from quorate.night.history import SLOWER, lasting_harm
+from quorate.night.history import SLOWER
+from quorate.night.points import lasting_harm
 from quorate.paths import project_at
 from quorate.risks.file import NAME, append_risks
 from quorate.risks.risk import Risk, greatest_value

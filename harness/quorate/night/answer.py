@@ -12,17 +12,17 @@ from quorate.errors import Exit
 from quorate.judge.judgement import Verdict
 from quorate.lab.images import updates
 from quorate.night import clusters
+from quorate.night.context import NightContext
 from quorate.night.history import History, valid_results
 from quorate.night.origin import COLLECTED
 from quorate.night.plan import NightPlan
 from quorate.night.stored import damaged_files
-from quorate.night.summary import NightContext
 from quorate.plan.plan import Plan
 from quorate.plan.twin import CIB
 from quorate.runs import night as nights
 from quorate.runs.pytest_process import NO_TESTS
 from quorate.runs.repeats import REPEAT
-from quorate.runs.rows import Row, Standing, accepting, answer
+from quorate.runs.rows import Row, accepting, answer
 from quorate.text import counted, named
 
 PROBLEMS: dict[int, str] = {
@@ -64,18 +64,19 @@ def answer_night(plan: NightPlan, statuses: Mapping[str, int]) -> NightAnswer:
     status = _status(history, statuses, rows) or (Exit.INVALID if context.stale else Exit.OK)
     is_decided = not (context.stale or answer(accepting(context.rows, request.accepted)))
     is_sound = status in (Exit.OK, Exit.OUT_OF_TIME) and is_decided and bool(history.last)
-    left_out = _left_out(plan, night, history) if is_sound else []
-    night = night.but(
-        is_good=is_sound and not left_out,
-        rows=[row for row in rows if not row.test or row.standing != Standing.NOT_WORSE],
-    )
-    found = [*problems(history, statuses), *filter(None, [night.untested])]
-    return NightAnswer(status, night, history, context, found, [*_notes(plan, left_out)])
+    left_out = _uncovered_earlier_tests(plan, night, history) if is_sound else []
+    night = night.but(is_good=is_sound and not left_out, rows=context.deciding_rows(history))
+    all_problems = list(problems(history, statuses))
+    if night.untested:
+        all_problems.append(night.untested)
+    return NightAnswer(status, night, history, context, all_problems, list(_notes(plan, left_out)))
 
 
 def _context(plan: NightPlan, night: nights.Night, history: History) -> NightContext:
     reports, accepted = plan.request.reports, plan.request.accepted
-    stale = [*night.silent, *(["today's files give no twin"] if night.untested else [])]
+    stale = list(night.silent)
+    if night.untested:
+        stale.append("today's files give no twin")
     if not plan.today:
         return NightContext(stale, rows=plan.rows, accepted=accepted)
     good, results = nights.last_good(reports, night.began), valid_results(reports, night.cluster)
@@ -88,18 +89,18 @@ def _context(plan: NightPlan, night: nights.Night, history: History) -> NightCon
         blames(reports, history, night),
         [*plan.rows, *(unknown(test, *why) for test in plan.deciding if test not in results)],
         accepted,
-        _files_at(reports, plan.today.sides.unchanged),
+        _twin_made_at(reports, plan.today.sides.unchanged),
     )
 
 
-def _files_at(reports: Path, plan: Plan) -> datetime | None:
+def _twin_made_at(reports: Path, plan: Plan) -> datetime | None:
     """Return when the twin was last made from the user's files."""
     places = (Path(plan.twin.folder, CIB), reports / COLLECTED) if plan.twin else ()
     at_s = min((place.stat().st_mtime for place in places if place.exists()), default=0)
     return datetime.fromtimestamp(at_s).astimezone() if at_s else None
 
 
-def _left_out(plan: NightPlan, night: nights.Night, history: History) -> list[str]:
+def _uncovered_earlier_tests(plan: NightPlan, night: nights.Night, history: History) -> list[str]:
     """Return the tests of earlier nights that a narrowed night lacks to call its cluster good.
 
     A person who accepts a night accepts its selection, so older nights do not count.
@@ -117,7 +118,7 @@ def _left_out(plan: NightPlan, night: nights.Night, history: History) -> list[st
 
 def _notes(plan: NightPlan, left_out: Sequence[str]) -> Iterator[str]:
     reports = plan.request.reports
-    kept = (str(one.file) for one in clusters.all_kept(reports) if not one.is_whole)
+    kept = (str(cluster.file) for cluster in clusters.all_kept(reports) if not cluster.is_whole)
     for file in (*damaged_files(reports), *kept):
         yield f"Damaged, and left out of the history: {file}. Restore it, or delete its folder."
     if left_out:
@@ -136,17 +137,21 @@ def blames(reports: Path, history: History, tonight: nights.Night) -> dict[str, 
     """
     if not (good := nights.last_good(reports, tonight.began)):
         return {}
-    there, new = valid_results(reports, good.cluster), history.newly(Verdict.FAIL)
+    on_good_cluster = valid_results(reports, good.cluster)
+    new_reds = history.newly(Verdict.FAIL)
 
-    def blame(test: str) -> Blame:
+    def blame_for(test: str) -> Blame:
         if good.cluster == tonight.cluster:
             return Blame.OLD
-        if test not in there or (test in new and there[test].run not in history.further):
+        old = on_good_cluster.get(test)
+        if old is None or (test in new_reds and old.run not in history.further):
             return Blame.UNKNOWN
-        return Blame.CHANGES if history.is_worse(test, there[test]) else Blame.OLD
+        return Blame.CHANGES if history.is_worse(test, old) else Blame.OLD
 
-    found = {test: blame(history.served.get(test, test)) for test in history.having(Verdict.FAIL)}
-    return dict(sorted(found.items(), key=lambda one: (one[1] != Blame.CHANGES, one[0] not in new)))
+    reds = history.having(Verdict.FAIL)
+    by_test = {test: blame_for(history.served.get(test, test)) for test in reds}
+    reds.sort(key=lambda test: (by_test[test] != Blame.CHANGES, test not in new_reds))
+    return {test: by_test[test] for test in reds}
 
 
 def problems(history: History, statuses: Mapping[str, int]) -> Iterator[str]:
@@ -168,14 +173,17 @@ def problems(history: History, statuses: Mapping[str, int]) -> Iterator[str]:
 
 def _status(history: History, statuses: Mapping[str, int], rows: Sequence[Row]) -> int:
     """Return the answer of the table, unless a part of the night has ended in another way."""
-    found = {status for part, status in statuses.items() if any(problems(history, {part: status}))}
-    if Exit.FAILED in (answer(rows), *found):
+    bad_ends = set()
+    for part, status in statuses.items():
+        if any(problems(history, {part: status})):
+            bad_ends.add(status)
+    if Exit.FAILED in (answer(rows), *bad_ends):
         return Exit.FAILED
-    if found - {Exit.OUT_OF_TIME, Exit.INVALID}:
+    if bad_ends - {Exit.OUT_OF_TIME, Exit.INVALID}:
         return Exit.LAB
     ended = {REPEAT.sub("", test) for test in ("", *history.last, *history.skipped)}
-    if Exit.INVALID in found or answer(row for row in rows if row.test in ended):
+    if Exit.INVALID in bad_ends or answer(row for row in rows if row.test in ended):
         return Exit.INVALID
-    if found:
+    if bad_ends:
         return Exit.OUT_OF_TIME
     return answer(rows) if history.last or history.left else NO_TESTS

@@ -8,23 +8,19 @@ from typing import NamedTuple
 
 from quorate.compare.answer import cells
 from quorate.judge.judgement import Verdict
+from quorate.night.context import NO_CONTEXT, NightContext
+from quorate.night.headline import headline
 from quorate.night.history import History
+from quorate.night.news import NOT_RUN, news, since
 from quorate.night.summary import (
-    NOT_RUN,
-    UNKNOWN,
-    NightContext,
     by_suite,
     changed_since,
     compared_with,
-    headline,
-    news,
-    since,
     unused_risks,
     waiting_tests,
     why_stale,
 )
 from quorate.report.page import write_page
-from quorate.runs.rows import Standing
 from quorate.runs.test_file import suite_of
 
 TROUBLED = "Not passed at least once"
@@ -40,7 +36,7 @@ class Trend(NamedTuple):
 
 
 def write_history(
-    history: History, problems: Sequence[str], page: Path, context: NightContext = UNKNOWN
+    history: History, problems: Sequence[str], page: Path, context: NightContext = NO_CONTEXT
 ) -> None:
     """Write the page of all nights.
 
@@ -53,11 +49,7 @@ def write_history(
         history=history,
         problems=problems,
         headline=headline(history, problems, context),
-        rows=[
-            *cells(
-                r for r in context.table(history) if not r.test or r.standing != Standing.NOT_WORSE
-            )
-        ],
+        rows=list(cells(context.deciding_rows(history))),
         reference=compared_with(history),
         news=news(history, context),
         unused_risks=unused_risks(history, context),
@@ -68,14 +60,14 @@ def write_history(
         waiting=history.waiting and waiting_tests(history),
         by_suite=by_suite,
         dates=partial(since, history),
-        suites=[*_suites(history)],
-        groups=_groups(history),
+        suites=list(_counts_by_suite(history)),
+        groups=_grouped_tests(history),
         troubled=TROUBLED,
         trends={test: [*_trends(history, test)] for test in history.tests},
     )
 
 
-def _suites(history: History) -> Iterator[tuple[str, ...]]:
+def _counts_by_suite(history: History) -> Iterator[tuple[str, ...]]:
     """Yield the rows of a table with the counts of each suite in the last night."""
     columns = {
         "Passed": history.having(Verdict.PASS),
@@ -92,19 +84,24 @@ def _suites(history: History) -> Iterator[tuple[str, ...]]:
         yield suite, *(str(column[suite]) for column in counts)
 
 
-def _groups(history: History) -> dict[str, list[str]]:
+def _grouped_tests(history: History) -> dict[str, list[str]]:
     """Return the tests of all nights: first those that have not always passed, then by suite."""
     groups: dict[str, list[str]] = {TROUBLED: []}
     for test in history.tests:
-        seen = {results[test].verdict for results in history.nights.values() if test in results}
-        groups.setdefault(suite_of(test) if seen == {Verdict.PASS} else TROUBLED, []).append(test)
+        verdicts = {results[test].verdict for results in history.nights.values() if test in results}
+        title = suite_of(test) if verdicts == {Verdict.PASS} else TROUBLED
+        groups.setdefault(title, []).append(test)
     return {title: tests for title, tests in groups.items() if tests}
 
 
 def _trends(history: History, test: str) -> Iterator[Trend]:
-    lengths: dict[str, dict[int, float]] = {}
+    """Yield the trend of each service that has had an outage in `test`."""
+    lengths_by_service: dict[str, dict[int, float]] = {}
     for number, results in enumerate(history.nights.values()):
-        for service, length_s in results[test].outages_s.items() if test in results else ():
-            lengths.setdefault(service, {})[number] = length_s
-    before = point.outages_s if (point := history.before(test)) else {}
-    return (Trend(name, of, before.get(name)) for name, of in lengths.items() if any(of.values()))
+        if test in results:
+            for service, length_s in results[test].outages_s.items():
+                lengths_by_service.setdefault(service, {})[number] = length_s
+    before = history.before(test)
+    for service, lengths_s in lengths_by_service.items():
+        if any(lengths_s.values()):
+            yield Trend(service, lengths_s, before.outages_s.get(service) if before else None)

@@ -62,9 +62,7 @@ class StoredRun:
 
     def may_have_skip_beyond(self, tests: Iterable[str]) -> bool:
         """Return whether a test that is none of `tests` may be skipped. It reads no verdict."""
-        return bool(self._outline.skipped) and not self._outline.skipped <= set(
-            map(junit_name, tests)
-        )
+        return not self._outline.skipped.issubset(map(junit_name, tests))
 
     @cached_property
     def _outline(self) -> Outline:
@@ -84,7 +82,7 @@ class StoredRun:
 def read_run(run: Path) -> StoredRun:
     """Return the results of `run`. Its files are read again only after one has been replaced."""
     with os.scandir(run) as entries:
-        kept = (one for one in entries if one.name not in (nights.NIGHT, nights.ACCEPTED))
+        kept = (entry for entry in entries if entry.name not in (nights.NIGHT, nights.ACCEPTED))
         return _read_run(run.absolute(), hash((*map(_stamp, kept),)))
 
 

@@ -9,7 +9,8 @@ from lxml import html
 from quorate.judge.judgement import Verdict
 from quorate.night.history import History
 from quorate.night.history_page import write_history
-from quorate.night.summary import news, summary
+from quorate.night.news import news
+from quorate.night.summary import summary
 from quorate.record.finding import Finding
 from quorate.runs import night, test_file as files
 from quorate.runs.results import by_name, results, worst

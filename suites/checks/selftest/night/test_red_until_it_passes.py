@@ -9,9 +9,10 @@ import pytest
 from quorate.errors import Exit
 from quorate.judge.verdict import judge
 from quorate.night import stored
+from quorate.night.context import NightContext
 from quorate.night.history import History, valid_results
 from quorate.night.history_page import write_history
-from quorate.night.summary import NightContext, summary
+from quorate.night.summary import summary
 from quorate.risks.file import risks_at
 from quorate.risks.risk import Risk
 from quorate.runs.night import Night
