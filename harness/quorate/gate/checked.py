@@ -110,8 +110,10 @@ def _new_spots(found: BrokenRule, old: Checked) -> list[Spot]:
     same = [one for one in old.of("error", "warning") if one.rule.name == found.rule.name]
     if found.rule.severity == "error" or not same:
         return [*found.remarks]
-    had, names = {spot.subject for one in same for spot in one.remarks}, names_in(old.site)
-    others = (spot for spot in found.remarks if spot.subject not in had)
+    # Its state may differ: a change that fixes one of two short timeouts makes nothing worse.
+    had = {(spot.harm.subject, spot.harm.part) for alike in same for spot in alike.remarks}
+    names = names_in(old.site)
+    others = (spot for spot in found.remarks if (spot.harm.subject, spot.harm.part) not in had)
     return [spot for spot in others if not names or {*spot.harm.subject.split(",")} <= names]
 
 

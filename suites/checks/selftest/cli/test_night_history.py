@@ -45,10 +45,10 @@ def test_the_accepted_run_shows_what_grows_a_little_each_night(tmp_path, quorate
     stored(tmp_path, 2, a=reads(26), b=FAILED, c=reads(20), d=reads(1))
     stored(tmp_path, 3, a=reads(33), b=FAILED, c=INVALID, d=reads(4))
     still = "b (since 2026-01-02, last passed on 2026-01-01)"
-    assert [*news(History(tmp_path, day(3))).values()] == [[], [still], [], ["c"], []]
+    assert [*news(History(tmp_path, day(3))).values()] == [[], [still], [], ["c"], [], []]
     assert "4 passed, 0 failed" in quorate("accept", first).out
     slow = ["a (web reads: 33 s, was 20 s)"]
-    assert [*news(History(tmp_path, day(3))).values()] == [["b"], [], slow, ["c"], []]
+    assert [*news(History(tmp_path, day(3))).values()] == [[], [still], slow, ["c"], [], []]
 
 
 def test_the_trend_has_no_figure_of_an_invalid_test(tmp_path):

@@ -11,6 +11,7 @@ from quorate.build.sides import Sides
 from quorate.errors import Exit
 from quorate.gate import parts
 from quorate.gate.choice import Candidate
+from quorate.gate.labs import Labs
 from quorate.lab.state import State
 from quorate.night.answer import Blame, answer_night
 from quorate.night.hours import Hours
@@ -46,6 +47,7 @@ class Project:
 
     is_here = may_order = True
     needs_lab = has_own_limits = False
+    labs = Labs()
 
     def __init__(self, ids):
         plan = load(Path("twin"))

@@ -4,6 +4,7 @@ import re
 
 import pytest
 from quorate.report import site_check
+from quorate.risks.risk import Risk
 from quorate.site.check import check
 from quorate.site.collect.collect import as_files
 from quorate.site.forecast.simulation import present
@@ -45,7 +46,8 @@ def test_decay(title, lines, monkeypatch):
         assert health.alerts == []
     else:
         alerts = (a for a in health.alerts if (a.status, a.rule) == (Status[status], rule))
-        assert any(f"{alert.subject},".startswith(f"{subject[0]},") for alert in alerts)
+        entry = Risk(rule=rule, subject=subject[0], reason="")
+        assert any(entry.is_about(rule, alert.subject) for alert in alerts)
     text = report(health)
     assert [line for line in lines if line[0] == ">" and line[2:] not in text] == [], text
     assert [line for line in lines if line[0] == "!" and line[2:] in text] == []
