@@ -77,7 +77,7 @@ class Masker:
     @cached_property
     def _unknown_settings(self) -> list[re.Pattern[str]]:
         """The forms in which commands set each value that is not known to be harmless."""
-        patterns = set()
+        by_value, by_name = set(), set()
         for cib in self._site.cibs:
             compared = {rule.get("attribute") for rule in cib.root.iterfind(".//*[@attribute]")}
             compared |= {pair.get("name") for pair in cib.root.iterfind(".//utilization/nvpair")}
@@ -87,10 +87,12 @@ class Masker:
                     continue
                 setting, literal = re.escape(name), re.escape(value)
                 # It may be assigned to a variable of the shell, or be the argument of a tool.
-                before = rf"^[ \t]*(?:export +)?\w+=| (?:-v|--[a-z-]+|{setting})[ =]+|'{setting}="
-                patterns.add(rf"""(?m)(?:{before})["']?(?P<secret>{literal})(?![^\s"';])""")
-                patterns.add(rf"(?<![\w-]){setting} ?= ?(?![\"']?\$){VALUE}")
-        return [re.compile(pattern) for pattern in sorted(patterns)]
+                before = rf"^[ \t]*(?:export +)?\w+=| (?:-v|--[a-z-]+|{setting})[ =]+|\b{setting}="
+                by_value.add(rf"""(?m)(?:{before})["']?(?P<secret>{literal})(?![^\s"';])""")
+                by_name.add(rf"(?<![\w-]){setting} ?= ?(?![\"']?\$){VALUE}")
+        # Whole values come first, because the pattern of a name may end at a space in one.
+        patterns = [*sorted(by_value, key=len, reverse=True), *sorted(by_name)]
+        return [*map(re.compile, patterns)]
 
 
 def _mask_setting(match: re.Match[str]) -> str:

@@ -56,6 +56,18 @@ def test_no_output_has_a_secret_and_a_comparison_sees_only_the_fixes(quorate):
     assert [*new.digests.values()] == [*old.digests.values()]
 
 
+def test_a_script_is_masked_also_in_its_variables_and_quoted_words(quorate):
+    Path("setup.sh").write_text(
+        "#!/bin/sh\nKG=aa11hunter\npcs cluster setup two east west\n"
+        "pcs stonith create power fence_apc ip=192.0.2.1 pcmk_host_list=east hexadecimal_kg=$KG "
+        "'vendor=two hunters' \"password=three hunters\"\n"
+        "crm_resource -r power -p magic -v hunter4\n"
+    )
+    quorate("check", "setup.sh", "--fixes=new")
+    assert "crm_resource -r power -p magic -v ****" in Path("new/setup.sh").read_text()
+    assert b"hunter" not in b"".join(files_in(Path("new")).values())
+
+
 def test_a_disk_image_is_named_and_not_copied(quorate):
     cluster = edited(Path("cluster"), SLOW_PEER)
     (cluster / "mail.qcow2").touch()
