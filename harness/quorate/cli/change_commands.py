@@ -28,22 +28,25 @@ def compare_runs(
     """
     for run in (before, after):
         check_run(run)
-    for run in (run for run in (before, after) if not verdicts(run)):
-        raise InputError(f"{run}: no verdict in it; {advice(run)}")
+    for run in (before, after):
+        if not verdicts(run):
+            raise InputError(f"{run}: no verdict in it; {advice(run)}")
     stored = page_of.stored_rows(after)
-    found = compare([(before, after)], once=bool(stored))
-    tests = {one.test for one in found.outcomes}
+    comparison = compare([(before, after)], once=bool(stored))
+    tests = {outcome.test for outcome in comparison.outcomes}
     signed = (row for row in stored if row.accepted_by and row.test)
     risks = [Risk(rule=row.name, reason=row.reason, by=row.accepted_by) for row in signed]
     given = accepted_risks(listed(accept), Path.cwd())
-    found = found.with_rows((row for row in stored if row.test not in tests), risks + given)
+    comparison = comparison.with_rows(
+        (row for row in stored if row.test not in tests), risks + given
+    )
     if as_json:
-        print_json(page_of.plain(found))
+        print_json(page_of.plain(comparison))
     else:
-        page_of.show(found)
-        remarks = unused(found.rows, given)
-        for line in (*open_rows(found.rows), *remarks, *how_to_accept(found.rows)):
+        page_of.show(comparison)
+        remarks = unused(comparison.rows, given)
+        for line in (*open_rows(comparison.rows), *remarks, *how_to_accept(comparison.rows)):
             write(line)
     if page:
-        page_of.write(found, page_of.Runs([before], [after]), page)
-    raise typer.Exit(answer(found.rows))
+        page_of.write(comparison, page_of.Runs([before], [after]), page)
+    raise typer.Exit(answer(comparison.rows))

@@ -33,20 +33,20 @@ def explain_incidents(
     `sos report`, or plain logs: the journal, syslog, dmesg, pacemaker.log, corosync.log, and the
     logs of libvirt.
     """
-    from_s, until_s = _seconds("--since", since, -inf), _seconds("--until", until, inf)
+    from_s, until_s = _parse_time_s("--since", since, -inf), _parse_time_s("--until", until, inf)
     if from_s > until_s:
         raise InputError("--since is later than --until; swap them")
     files = [Path("/dev/stdin") if path == Path("-") else path for path in paths]
-    found = explain(files, from_s, until_s, progress)
+    explanation = explain(files, from_s, until_s, progress)
     if page:
-        report.write_incidents(found, page)
+        report.write_incidents(explanation, page)
     if as_json:
-        print_json(explanation_data(found))
+        print_json(explanation_data(explanation))
     else:
-        write("\n".join(map(one_line, report.terminal_lines(found))).rstrip())
+        write("\n".join(map(one_line, report.terminal_lines(explanation))).rstrip())
 
 
-def _seconds(option: str, text: str | None, default_s: float) -> float:
+def _parse_time_s(option: str, text: str | None, default_s: float) -> float:
     try:
         return datetime.fromisoformat(text).replace(tzinfo=UTC).timestamp() if text else default_s
     except ValueError:
