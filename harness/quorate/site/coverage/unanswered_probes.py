@@ -9,6 +9,7 @@ from quorate.site.drift.drift import Drift
 from quorate.site.fencing import status as fence_status
 from quorate.site.names import quotable
 from quorate.site.pacemaker import locations
+from quorate.site.read.cib import Resource
 from quorate.site.site import Site
 from quorate.site.takeover import reachability, unmet_requirements, vm_parts
 from quorate.text import named
@@ -54,31 +55,32 @@ def failures(site: Site) -> Iterator[str]:
     for source in site.files.of("unreadable"):
         if paths := source.text.strip().splitlines():
             yield f"{source.name}: could not read {named(paths)}; {AS_ROOT}"
-    for node, own in site.running.items():
-        failed = [*own.failed, *_not_understood(site, node)]
+    for node, running in site.running.items():
+        failed = [*running.failed, *_not_understood(site, node)]
         if commands := [f"`{COMMANDS.get(name, name)}`" for name in failed]:
             yield f"{node}: no answer from {named(commands)}; try it there, and {AS_ROOT}"
-        if hidden := [quotable(path) for path, one in own.paths.items() if one.state == "hidden"]:
+        hidden = [quotable(path) for path, seen in running.paths.items() if seen.state == "hidden"]
+        if hidden:
             yield f"{node}: could not look for {named(hidden)}; {AS_ROOT}"
-    running = [node for node, own in site.running.items() if not own.is_stopped("pacemakerd")]
-    if running and site.cibs and site.cib.root.find("status/node_state") is None:
-        yield f"{running[0]}: no answer from `cibadmin -Q`; try it there, and {AS_ROOT}"
+    members = [node for node in site.running if not site.running[node].is_stopped("pacemakerd")]
+    if members and site.cibs and site.cib.root.find("status/node_state") is None:
+        yield f"{members[0]}: no answer from `cibadmin -Q`; try it there, and {AS_ROOT}"
 
 
 def _not_understood(site: Site, node: str) -> Iterator[str]:
     """Yield the outputs that are there, and in which their reader finds nothing."""
-    own = site.running[node]
-    has_drbd = "resource" in getattr(own.outputs.get("drbdsetup-show"), "text", "")
+    running = site.running[node]
+    has_drbd = "resource" in getattr(running.outputs.get("drbdsetup-show"), "text", "")
     read = {
-        "corosync-cmapctl": own.corosync,
+        "corosync-cmapctl": running.corosync,
         "drbdsetup-show": replication.loaded(site).get(node) or not has_drbd,
-        "packages": own.packages,
-        "links": own.interfaces,
-        "units": own.units,
-        "sockets": own.sockets.devices,
+        "packages": running.packages,
+        "links": running.interfaces,
+        "units": running.units,
+        "sockets": running.sockets.devices,
     }
-    yield from (name for name, content in read.items() if name in own.outputs and not content)
-    has_votes = own.corosync["quorum.provider"] and "corosync-quorumtool" not in own.failed
+    yield from (name for name, content in read.items() if name in running.outputs and not content)
+    has_votes = running.corosync["quorum.provider"] and "corosync-quorumtool" not in running.failed
     if has_votes and all(asked != node for asked, _ in votes.counted(site)):
         yield "corosync-quorumtool"
 
@@ -86,9 +88,11 @@ def _not_understood(site: Site, node: str) -> Iterator[str]:
 def gaps(site: Site) -> Iterator[Drift]:
     """Yield the members that were not read, and the needs of resources that no output tells."""
     yield from (*mounts.unseen(site), *bridges.unseen(site))
-    for barrier in (one for one in reachability.barriers(site) if not one.is_sure):
-        text = f"whether clients of {barrier.resource.id} pass {barrier.why}"
-        yield Drift(barrier.place, barrier.node, text, owner=barrier.resource.id, part=barrier.why)
+    for barrier in reachability.barriers(site):
+        if not barrier.is_sure:
+            owner = barrier.resource.id
+            text = f"whether clients of {owner} pass {barrier.why}"
+            yield Drift(barrier.place, barrier.node, text, owner=owner, part=barrier.why)
     for answer in fence_status.answers(site).values():
         if answer.code in fence_status.TOO_SLOW:
             text = f"whether {answer.device} lets {answer.asker} fence {answer.target}"
@@ -100,22 +104,27 @@ def gaps(site: Site) -> Iterator[Drift]:
                 owner=answer.device,
                 part=answer.target,
             )
-    for node in site.nodes if site.running else ():
+    if not site.running:
+        return
+    for node in site.nodes:
         if node not in site.running:
             place = site.cib.nodes.get(node, site.options).place
             yield Drift(place, node, f"{node} {NOT_READ}", part=WHOLE_NODE)
             continue
         for resource in site.resources:
-            unknown = [*unmet_requirements.unasked(site, resource, node)]
-            unknown += (
-                UNASKED[part.need.noun]
-                for part in vm_parts.of(site, resource)
-                if part.answer == "unknown" and part.need.noun in UNASKED
-            )
-            if site.running[node].facts(resource.id, "failed"):
-                unknown.append("what its start needs")
-            if resource.type == "VirtualDomain" and not site.definition_of(resource):
-                unknown.append("what its definition names")
+            unknown = _unknown_needs(site, resource, node)
             if unknown and locations.may_be_chosen(site, resource, node):
                 text = f"whether {resource.id} finds {named(unknown)} on {node}"
                 yield Drift(resource.place, node, text, owner=resource.id, part="+".join(unknown))
+
+
+def _unknown_needs(site: Site, resource: Resource, node: str) -> list[str]:
+    """Return what `resource` needs on `node`, and no output of that node tells."""
+    unknown = [*unmet_requirements.unasked(site, resource, node)]
+    nouns = (part.need.noun for part in vm_parts.of(site, resource) if part.answer == "unknown")
+    unknown += (UNASKED[noun] for noun in nouns if noun in UNASKED)
+    if site.running[node].facts(resource.id, "failed"):
+        unknown.append("what its start needs")
+    if resource.type == "VirtualDomain" and not site.definition_of(resource):
+        unknown.append("what its definition names")
+    return unknown
