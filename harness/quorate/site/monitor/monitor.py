@@ -54,7 +54,7 @@ class Health:
     @property
     def open(self) -> list[Alert]:
         """The alerts that nobody has accepted."""
-        return [one for one in self.alerts if not one.accepted]
+        return [alert for alert in self.alerts if not alert.accepted]
 
     @property
     def status(self) -> Status:
@@ -80,20 +80,21 @@ def check_hosts(
 
 def judged(visits: list[Visit], risks: Sequence[Risk] = (), *, strict: bool = False) -> Health:
     """Return the health of the hosts that were visited. With `strict`, a note is an alert too."""
-    health = Health(visits, alerts=[*map(_of_visit, (visit for visit in visits if visit.error))])
+    health = Health(visits)
+    health.alerts += (_alert_of_failed_visit(visit) for visit in visits if visit.error)
     if read := [visit for visit in visits if visit.files]:
         files = as_files(read, "cluster")
         files.risks += risks
         health.checked = checked = check(files, forecast=False)
-        health.alerts += _of_files(checked, read)
+        health.alerts += _alerts_of_unread_files(checked, read)
         # A node alone reads no other, and a silent one has its own alert.
         has_own_alerts = any(visit.error or visit.host == HERE for visit in visits)
         for finding in checked.findings:
             spots = finding.remarks
             if has_own_alerts:
                 spots = _without_unread_nodes(checked.site, finding)
-            health.alerts += _of_finding(replace(finding, remarks=spots), strict=strict)
-    health.alerts.sort(key=lambda one: (ORDER.index(one.status), one.is_sequel))
+            health.alerts += _alerts_of_finding(replace(finding, remarks=spots), strict=strict)
+    health.alerts.sort(key=lambda alert: (ORDER.index(alert.status), alert.is_sequel))
     return health
 
 
@@ -116,23 +117,22 @@ def _without_unread_nodes(site: Site, finding: BrokenRule) -> tuple[Spot, ...]:
     return spots
 
 
-def _of_visit(visit: Visit) -> Alert:
+def _alert_of_failed_visit(visit: Visit) -> Alert:
     subject = visit.host.rpartition("@")[2] or subjects.WHOLE
     if visit.answered or visit.host == HERE:
         return Alert(Status.UNKNOWN, "not-read", subject, visit.error)
     return Alert(Status.CRITICAL, "node-silent", subject, visit.error)
 
 
-def _of_files(checked: Checked, read: list[Visit]) -> Iterator[Alert]:
-    members = {own.host for own in checked.site.running.values()}
-    strangers = (
-        f"{one.node} is no member of this cluster" for one in read if one.node not in members
-    )
-    for text in (*checked.failed, *strangers):
+def _alerts_of_unread_files(checked: Checked, read: list[Visit]) -> Iterator[Alert]:
+    members = {node.host for node in checked.site.running.values()}
+    strangers = [visit.node for visit in read if visit.node not in members]
+    texts = checked.failed + [f"{node} is no member of this cluster" for node in strangers]
+    for text in texts:
         yield Alert(Status.UNKNOWN, "not-read", subjects.WHOLE, text)
 
 
-def _of_finding(finding: BrokenRule, *, strict: bool) -> Iterator[Alert]:
+def _alerts_of_finding(finding: BrokenRule, *, strict: bool) -> Iterator[Alert]:
     rule = finding.rule
     is_outage = rule.about == "forecast"  # critical also as a guess: here all files are given
     if rule.severity == "error" or is_outage:

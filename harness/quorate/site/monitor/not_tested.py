@@ -11,36 +11,44 @@ from quorate.text import named
 
 
 def limits(site: Site) -> Iterator[str]:
-    """Yield them for each step of a failover."""
-    yield from _of_fencing(site)
-    yield from _of_starts(site)
+    """Yield what no call has tested on `site`, for each step of a failover."""
+    yield from _untested_fencing(site)
+    yield from _untested_starts(site)
     if site.cib.of_type(*servers.ADDRESSES) and [*site.running] != site.nodes:
         yield "the ports, routes and firewalls of the nodes: that needs a call for all of them"
     yield "whether a start or a promotion succeeds in time, with today's data"
     yield "the way of the clients outside the nodes (switches, routers, ARP), and inside a VM"
 
 
-def _of_fencing(site: Site) -> Iterator[str]:
+def _untested_fencing(site: Site) -> Iterator[str]:
     asked = {(device, target) for device, target, _ in fence_status.answers(site)}
-    for node, own in fencing.of_each(site).items():
-        if unasked := [one.id for one in own.devices if (one.id, node) not in asked]:
+    for node, of_node in fencing.of_each(site).items():
+        devices = [device.id for device in of_node.devices]
+        if unasked := [device for device in devices if (device, node) not in asked]:
             yield f"whether another node reaches {named(unasked)}, to fence {node}"
-        last = fence_status.last_attempts(site).get(node)
-        when = "Pacemaker has no fencing of it on record"
-        if last:
-            when = f"its last fencing {'worked' if last.has_worked else 'failed'} at {last.when}"
-        how = " and ".join(one.id for one in own.devices) or "its watchdog"
-        if own.works:
-            yield f"whether {how} really switches {node} off; {when}"
+        if of_node.works:
+            means = " and ".join(devices) or "its watchdog"
+            yield f"whether {means} really switches {node} off; {_last_fencing(site, node)}"
 
 
-def _of_starts(site: Site) -> Iterator[str]:
-    found: dict[str, list[str]] = {}
-    for one in filter(servers.may_serve, site.resources):
-        comes = partial(unmet_requirements.may_appear, site, one)
-        for node in (node for node in site.nodes if locations.may_be_chosen(site, one, node)):
-            why = "that node was not read"
+def _last_fencing(site: Site, node: str) -> str:
+    last = fence_status.last_attempts(site).get(node)
+    if not last:
+        return "Pacemaker has no fencing of it on record"
+    return f"its last fencing {'worked' if last.has_worked else 'failed'} at {last.when}"
+
+
+def _untested_starts(site: Site) -> Iterator[str]:
+    starts_by_reason: dict[str, list[str]] = {}
+    for server in filter(servers.may_serve, site.resources):
+        may_appear = partial(unmet_requirements.may_appear, site, server)
+        for node in site.nodes:
+            if not locations.may_be_chosen(site, server, node):
+                continue
+            reason = "that node was not read"
             if node in site.running:
-                why = server_starts.why_untested(site, one, node, comes)
-            found.setdefault(why, []).append(f"{one.id} on {node}")
-    yield from (f"the configuration of {named(own)}: {why}" for why, own in found.items() if why)
+                reason = server_starts.why_untested(site, server, node, may_appear)
+            if reason:
+                starts_by_reason.setdefault(reason, []).append(f"{server.id} on {node}")
+    for reason, starts in starts_by_reason.items():
+        yield f"the configuration of {named(starts)}: {reason}"

@@ -18,8 +18,9 @@ def unit_name(textfile: Path) -> str:
 
 
 def files(command: Sequence[str], textfile: Path, timeout_s: int) -> dict[str, str]:
-    """Return each file by its name."""
-    name, service = unit_name(textfile), (FOLDER / "service").read_text()
+    """Return the service that runs `command`, its timer and the alert rules, by their names."""
+    name = unit_name(textfile)
+    service = (FOLDER / "service").read_text()
     # SELinux lets systemd start no program in a home folder, but lets it start one that does.
     line = " ".join(map(_for_systemd, ("/usr/bin/env", *command)))
     return {
@@ -39,4 +40,6 @@ def _for_systemd(word: str) -> str:
 
 
 def _printable(letter: str) -> str:
-    return letter if letter.isprintable() else "".join(f"\\x{b:02x}" for b in os.fsencode(letter))
+    if letter.isprintable():
+        return letter
+    return "".join(f"\\x{byte:02x}" for byte in os.fsencode(letter))
