@@ -57,28 +57,33 @@ class Counts:
         self.verdicts = worst(self.results)
         self._counted = {*self.verdicts}
         selections = [read_selection(run) or Selection() for run in runs.values()]
-        selected = {test.id: test for one in selections for test in one.selected}
+        selected = {test.id: test for selection in selections for test in selection.selected}
         skips = skipped(runs.values()).items()
-        self.skipped = self._new(
+        self.skipped = self._count_once(
             Missing(selected.get(test, About(id=test)), f"skipped: {why}") for test, why in skips
         )
         ended = "the run ended before its result"
-        self.not_run = self._new(Missing(test, ended) for test in selected.values())
-        self.left_out = self._new(test for one in selections for test in _left_out(one, missing))
+        self.not_run = self._count_once(Missing(test, ended) for test in selected.values())
+        left_out = (test for selection in selections for test in _left_out(selection, missing))
+        self.left_out = self._count_once(left_out)
         """Those that no run has selected. They are no part of `total`."""
-        unnamed = (test for one in selections for test in one.unnamed)
-        self.left_out += self._new(Missing(test, "not named for this run") for test in unnamed)
-        self.empty = [name for name in runs if all(one.run != name for one in self.results)]
+        unnamed = (test for selection in selections for test in selection.unnamed)
+        self.left_out += self._count_once(
+            Missing(test, "not named for this run") for test in unnamed
+        )
+        with_verdict = {result.run for result in self.results}
+        self.empty = [name for name in runs if name not in with_verdict]
         """The runs without any verdict."""
         self.empty += missing
         self.of = Counter[str](self.verdicts.values())
         self.of.update({NOT_RUN: len(self.not_run), SKIPPED: len(self.skipped)})
         self.total = self.of.total()
 
-    def _new(self, tests: Iterator[Missing]) -> list[Missing]:
-        found = {folder_name(test.about.id): test for test in tests}
-        new = [test for name, test in found.items() if name not in self._counted]
-        self._counted.update(found)
+    def _count_once(self, tests: Iterator[Missing]) -> list[Missing]:
+        """Return those of `tests` that are in no count yet, and count them from now on."""
+        by_folder = {folder_name(test.about.id): test for test in tests}
+        new = [test for name, test in by_folder.items() if name not in self._counted]
+        self._counted.update(by_folder)
         return new
 
     @property
@@ -91,17 +96,18 @@ class Counts:
     @property
     def sentence(self) -> str:
         """All counts, as `6 tests: 3 passed, 2 failed, 0 invalid, 1 not run`."""
-        shown = (one for number, one in enumerate(WORDS) if number < 3 or self.of[one])
-        parts = ", ".join(f"{self.of[one]} {WORDS[one]}" for one in shown)
+        always_shown = list(WORDS)[:3]
+        shown = (outcome for outcome in WORDS if outcome in always_shown or self.of[outcome])
+        parts = ", ".join(f"{self.of[outcome]} {WORDS[outcome]}" for outcome in shown)
         return f"{counted(self.total, 'test')}: {parts}"
 
     def without_answer(self) -> Iterator[Unanswered]:
         """Yield the tests that are invalid or did not run. pytest does not report all of them."""
         yield from (Unanswered(test.about.id, NOT_RUN, test.why) for test in self.not_run)
-        for one in self.results:
-            if not one.ran_again and one.judged.verdict is Verdict.INVALID:
-                why = "".join(map(sentence, one.judged.reasons[:1]))
-                yield Unanswered(one.test, Verdict.INVALID, why)
+        for result in self.results:
+            if not result.ran_again and result.judged.verdict is Verdict.INVALID:
+                why = sentence(result.judged.reasons[0]) if result.judged.reasons else ""
+                yield Unanswered(result.test, Verdict.INVALID, why)
 
 
 def _left_out(selection: Selection, missing: Sequence[str]) -> Iterator[Missing]:

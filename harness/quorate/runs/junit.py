@@ -15,6 +15,7 @@ from quorate.judge.verdict import unjudged
 from quorate.record.finding import Finding
 from quorate.runs.result_file import result_files
 from quorate.runs.test_file import folder_name, read, read_selection
+from quorate.text import counted
 
 INVALID = ("verdict", "invalid")
 """Property of an invalid test."""
@@ -132,11 +133,11 @@ def summary(observed: Iterable[Case]) -> Iterator[str]:
         return
     share = sum(case.harness_s for case in ordered) / whole_s
     tests = len({case.test for case in ordered})  # an invalid one runs again
-    counted = f"{tests} test{'s' * (tests > 1)}"
-    yield f"{counted} in {whole_s:.0f} s, the harness's own share {share:.0%}; slowest:"
+    in_all = f"{counted(tests, 'test')} in {whole_s:.0f} s"
+    yield f"{in_all}, the harness's own share {share:.0%}; slowest:"
     for case in ordered[:SLOWEST]:
-        own = f"the harness {case.harness_s:.0f} s"
-        yield f"  {case.whole_s:.0f} s, of which {own}: {case.test}"
+        of_harness = f"the harness {case.harness_s:.0f} s"
+        yield f"  {case.whole_s:.0f} s, of which {of_harness}: {case.test}"
 
 
 def correct(file: Path, statements: Mapping[str, str] | None = None) -> None:
@@ -162,10 +163,10 @@ def tolerated(reason: str) -> Verdict | None:
     return Verdict(word.lower()) if word in ("LIMIT", "ACCEPTED") else None
 
 
-def _joined(found: Iterable[Case]) -> list[Case]:
+def _joined(written: Iterable[Case]) -> list[Case]:
     """Join the two cases that pytest writes for a test that failed before its teardown did."""
     joined: list[Case] = []
-    for case in found:
+    for case in written:
         last = joined[-1] if joined else None
         if last and last.test == case.test and not last.runs_again:
             joined[-1] = replace(last, whole_s=last.whole_s + case.whole_s)
@@ -185,7 +186,9 @@ def _read(content: bytes, ids: Mapping[str, str]) -> Iterator[Case]:
             yield Case(test, *_times_s(attempt), result, runs_again=True)
         properties = _properties(case)
         # The test of a lost worker has no teardown, in which pytest would write its properties.
-        was_lost = any(one.get("message", "").startswith(PREFIX) for one in case.iter("skipped"))
+        was_lost = any(
+            element.get("message", "").startswith(PREFIX) for element in case.iter("skipped")
+        )
         invalid = was_lost or INVALID in properties.items()
         skip = "".join(map(_first_line, case.iterfind("skipped")))
         if skip.startswith(f"{NOT_RUN.upper()}: "):
@@ -201,7 +204,10 @@ def _read(content: bytes, ids: Mapping[str, str]) -> Iterator[Case]:
 
 
 def _properties(case: etree._Element) -> dict[str | None, str | None]:
-    return {one.get("name"): one.get("value") for one in case.iterfind("properties/property")}
+    return {
+        element.get("name"): element.get("value")
+        for element in case.iterfind("properties/property")
+    }
 
 
 def _times_s(case: etree._Element) -> tuple[float, float | None]:
@@ -217,7 +223,9 @@ def _ids(run: Path) -> dict[str, str]:
     selection = read_selection(run)
     tests = [test.id for test in selection.selected] if selection else []
     known = {*map(folder_name, tests)}
-    tests += (read(one).id for one in run.iterdir() if one.name not in known and one.is_dir())
+    tests += (
+        read(folder).id for folder in run.iterdir() if folder.name not in known and folder.is_dir()
+    )
     return {junit_name(test): test for test in tests}
 
 

@@ -112,7 +112,9 @@ def read_judgement(content: bytes) -> Judgement:
         return _with_gaps(Judgement.model_validate_json(to_json(keys)), gaps)
     if isinstance(keys, dict) and "unfit" in keys:
         old = _Third.model_validate_json(content)
-        return _with_gaps(_of_third(old), (_Gap(finding=one) for one in _findings(old.gaps)))
+        return _with_gaps(
+            _of_third(old), (_Gap(finding=finding) for finding in _findings(old.gaps))
+        )
     if isinstance(keys, dict) and "reasons" in keys:
         return _of_first(_First.model_validate_json(content))
     return Judgement.model_validate_json(content)
@@ -120,11 +122,12 @@ def read_judgement(content: bytes) -> Judgement:
 
 def _with_gaps(judged: Judgement, gaps: Iterable[_Gap]) -> Judgement:
     """Return `judged` with the verdicts of its gaps, as far as they are known without a record."""
-    breaches = tuple(one for one in map(_breach, gaps) if one.verdict is not Verdict.PASS)
-    broken = [one for one in judged.broken if one.rule != "gap_closed"]
+    breaches = tuple(breach for breach in map(_breach, gaps) if breach.verdict is not Verdict.PASS)
+    broken = [finding for finding in judged.broken if finding.rule != "gap_closed"]
     has_closed = judged.verdict is Verdict.FAIL and judged.broken and not broken
-    verdicts = [Verdict.PASS if has_closed else judged.verdict, *(one.verdict for one in breaches)]
-    broken += (one.finding for one in breaches if one.verdict is Verdict.FAIL)
+    verdicts = [Verdict.PASS if has_closed else judged.verdict]
+    verdicts += (breach.verdict for breach in breaches)
+    broken += (breach.finding for breach in breaches if breach.verdict is Verdict.FAIL)
     worst = judged.verdict if judged.verdict is Verdict.INVALID else min(verdicts, key=WORST.index)
     return judged.model_copy(
         update={"verdict": worst, "broken": (*broken,), "breaches": breaches or judged.breaches}
@@ -133,9 +136,10 @@ def _with_gaps(judged: Judgement, gaps: Iterable[_Gap]) -> Judgement:
 
 def _breach(gap: _Gap) -> Breach:
     why = gap.why or str(gap.finding.facts.get("text"))
-    same = [cause for cause in TABLE if cause.why in why]
-    same.sort(key=lambda one: (not gap.finding.is_of(*one.rules.split()), bool(one.faults)))
-    for cause in same[:1]:
+    causes = [cause for cause in TABLE if cause.why in why]
+    causes.sort(key=lambda cause: (not gap.finding.is_of(*cause.rules.split()), bool(cause.faults)))
+    if causes:
+        cause = causes[0]
         known = {"cause": cause.name, "why": cause.why, "fix": cause.fix}
         return Breach(finding=gap.finding, verdict=cause.verdict, **known)
     risk = f"{why} (known_gap in the test)"
@@ -143,7 +147,15 @@ def _breach(gap: _Gap) -> Breach:
 
 
 def _of_third(old: _Third) -> Judgement:
-    same = ("verdict", "reads", "connections", "echoes", "writes", "detections_s", "acknowledged")
+    same_keys = (
+        "verdict",
+        "reads",
+        "connections",
+        "echoes",
+        "writes",
+        "detections_s",
+        "acknowledged",
+    )
     return Judgement(
         format=3,
         broken=_findings(old.broken),
@@ -151,8 +163,8 @@ def _of_third(old: _Third) -> Judgement:
         causes=_findings(old.causes),
         losses={**old.losses},
         limits=tuple(map(_limit, old.limits)),
-        performance=tuple(_performance(one) for one in old.performance),
-        **{name: getattr(old, name) for name in same},
+        performance=tuple(_performance(level) for level in old.performance),
+        **{name: getattr(old, name) for name in same_keys},
     )
 
 
@@ -169,10 +181,11 @@ def _of_first(old: _First) -> Judgement:
         broken=() if invalid else _findings(old.reasons),
         doubts=_doubts(old.reasons) if invalid else (),
         reads={
-            guest: _service(one, old.phases.get(guest, ())) for guest, one in old.outages.items()
+            guest: _service(outages, old.phases.get(guest, ()))
+            for guest, outages in old.outages.items()
         },
-        connections={guest: _service(one) for guest, one in old.refusals.items()},
-        echoes={guest: _service(one) for guest, one in old.silences.items()},
+        connections={guest: _service(outages) for guest, outages in old.refusals.items()},
+        echoes={guest: _service(outages) for guest, outages in old.silences.items()},
         acknowledged=old.acknowledged,
         losses={**old.losses},
     )

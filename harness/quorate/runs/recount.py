@@ -42,7 +42,7 @@ def _joined(earlier: etree._Element, later: etree._Element) -> etree._Element:
         attempt = etree.SubElement(later, ATTEMPT, message=message, type="INVALID", time=seconds)
         attempt.extend(earlier.findall("properties"))
         return later
-    earlier.set("time", f"{sum(float(one.get('time', 0)) for one in (earlier, later)):.3f}")
+    earlier.set("time", f"{sum(float(case.get('time', 0)) for case in (earlier, later)):.3f}")
     for error in later.findall("error"):
         error.tag = "system-err"
         error.attrib.clear()

@@ -35,7 +35,7 @@ def plain_name(test: str) -> str:
 
 def valid(verdicts: Iterable[Judgement]) -> list[Judgement]:
     """Return the verdicts without the invalid ones: an unfit lab says nothing."""
-    return [one for one in verdicts if one.verdict is not Verdict.INVALID]
+    return [judged for judged in verdicts if judged.verdict is not Verdict.INVALID]
 
 
 def repeated(judged: Mapping[str, Judgement]) -> dict[str, list[Judgement]]:
@@ -48,11 +48,11 @@ def repeated(judged: Mapping[str, Judgement]) -> dict[str, list[Judgement]]:
 
 def lengths(repeats: Iterable[Judgement]) -> dict[str, list[Length]]:
     """Return the length of each outage and phase in each repeat, by its name."""
-    found: dict[str, list[Length]] = {}
+    by_name: dict[str, list[Length]] = {}
     for judged in repeats:
         for name, length in measures(judged).items():
-            found.setdefault(name, []).append(length)
-    return found
+            by_name.setdefault(name, []).append(length)
+    return by_name
 
 
 def measures(judged: Judgement) -> dict[str, Length]:
@@ -80,10 +80,10 @@ def _lengths_of(service: Service) -> Iterator[tuple[str, Length]]:
 
 def lines_of(verdicts: Iterable[Judgement]) -> set[str]:
     """Return the new log lines of any of these tests, with `#` for numbers and ids."""
-    return {str(line.facts["key"]) for one in verdicts for line in one.new_lines}
+    return {str(line.facts["key"]) for judged in verdicts for line in judged.new_lines}
 
 
 def lines_of_all(repeats: Iterable[Judgement]) -> set[str]:
     """Return the new log lines of all valid repeats of a test; of a trace, only the first."""
-    each = [lines_of([one]) for one in valid(repeats)] or [set()]
-    return {line for line in set.intersection(*each) if not PIECE_OF_TRACE.match(line)}
+    lines_by_repeat = [lines_of([judged]) for judged in valid(repeats)] or [set()]
+    return {line for line in set.intersection(*lines_by_repeat) if not PIECE_OF_TRACE.match(line)}

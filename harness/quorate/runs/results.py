@@ -43,19 +43,21 @@ def results(runs: Mapping[str, Path]) -> list[Result]:
     Raises:
         InputError: a run's junit.xml is damaged.
     """
-    found = [result for run, folder in runs.items() for result in _results(run, folder)]
+    of_all_runs = [result for run, folder in runs.items() for result in _results(run, folder)]
     groups: dict[str, list[Result]] = {}
-    for result in found:
+    for result in of_all_runs:
         groups.setdefault(folder_name(result.test), []).append(result)
     nights = {run: night.began for run, folder in runs.items() if (night := night_of(folder))}
     return [result for group in groups.values() for result in _continued(group, nights)]
 
 
 def _continued(of_test: Sequence[Result], nights: Mapping[str, datetime]) -> Iterator[Result]:
-    """A nightly run that continues after an interrupt runs its invalid tests again."""
+    """Yield the results of a test, and mark an invalid one that its night ran again later."""
     for result in of_test:
-        parts = (one.run for one in of_test if nights.get(one.run) == nights.get(result.run))
-        goes_on = result.run in nights and result.run < max(parts)
+        runs_of_night = (
+            other.run for other in of_test if nights.get(other.run) == nights.get(result.run)
+        )
+        goes_on = result.run in nights and result.run < max(runs_of_night)
         is_invalid = result.judged.verdict is Verdict.INVALID
         yield replace(result, ran_again=True) if goes_on and is_invalid else result
 
@@ -65,11 +67,11 @@ def worst(results: Iterable[Result]) -> dict[str, Verdict]:
 
     An invalid attempt does not count if the test ran again.
     """
-    found: dict[str, Verdict] = {}
+    by_test: dict[str, Verdict] = {}
     for result in (result for result in results if not result.ran_again):
         test = folder_name(result.test)
-        found[test] = min(found.get(test, Verdict.PASS), result.judged.verdict, key=WORST.index)
-    return found
+        by_test[test] = min(by_test.get(test, Verdict.PASS), result.judged.verdict, key=WORST.index)
+    return by_test
 
 
 def _results(run: str, folder: Path) -> Iterator[Result]:
@@ -78,11 +80,11 @@ def _results(run: str, folder: Path) -> Iterator[Result]:
         attempts.setdefault(case.test, []).append(case)
     folders = judged_tests(folder)
     for test, judged in verdicts(folder).items():
-        tries, own = attempts.get(test, []), folders.get(test, folder / folder_name(test))
+        tries, of_test = attempts.get(test, []), folders.get(test, folder / folder_name(test))
         for number, case in enumerate(tries[:-1], start=1):
-            earlier = own / f"invalid-{number}"
+            earlier = of_test / f"invalid-{number}"
             yield Result(run, test, earlier, _attempt(earlier, case), case, ran_again=True)
-        yield Result(run, test, own, judged, tries[-1] if tries else None)
+        yield Result(run, test, of_test, judged, tries[-1] if tries else None)
 
 
 def _attempt(folder: Path, case: Case) -> Judgement:
@@ -102,13 +104,13 @@ def verdicts(run: Path) -> dict[str, Judgement]:
 
 def skipped(runs: Iterable[Path]) -> dict[str, str]:
     """Return why each test was skipped. An invalid one that was to run again is none of them."""
-    found = (case for run in runs for case in cases(run))
-    return {case.test: case.skipped for case in found if case.skipped and not case.runs_again}
+    all_cases = (case for run in runs for case in cases(run))
+    return {case.test: case.skipped for case in all_cases if case.skipped and not case.runs_again}
 
 
 def _with_rates(run: Path, verdicts: Mapping[str, Judgement]) -> dict[str, Judgement]:
     """Give the verdicts of an earlier release the rate of their run; NaN if it had several."""
-    unstated = [test for test, one in verdicts.items() if one.clock_rate is None]
+    unstated = [test for test, judged in verdicts.items() if judged.clock_rate is None]
     text = read_values(run / FACTS).get("clock_rate") if unstated else None
     try:
         update = {"clock_rate": None if text is None else float(str(text))}

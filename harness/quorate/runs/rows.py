@@ -104,8 +104,10 @@ def _marked(row: Row, risks: Collection[Risk]) -> Row:
 
 def answer(rows: Iterable[Row]) -> Exit:
     """Return the exit status: a worse row fails, and otherwise an unknown one gives no answer."""
-    found = {row.standing for row in rows if row.is_open}
-    return Exit.FAILED if Standing.WORSE in found else Exit.INVALID if found else Exit.OK
+    standings = {row.standing for row in rows if row.is_open}
+    if Standing.WORSE in standings:
+        return Exit.FAILED
+    return Exit.INVALID if standings else Exit.OK
 
 
 def has_failed(rows: Iterable[Row]) -> bool:

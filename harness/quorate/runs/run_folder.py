@@ -78,8 +78,10 @@ def check_run(run: Path) -> None:
 
 def advice(run: Path) -> str:
     """Return what to name instead of a folder that is no run: the newest run in it or beside it."""
-    known = [one for one in (*runs(run.parent), *runs(run)) if one.resolve() != run.resolve()]
-    newest = f", as {known[-1]}" if known else ""
+    others = [
+        other for other in (*runs(run.parent), *runs(run)) if other.resolve() != run.resolve()
+    ]
+    newest = f", as {others[-1]}" if others else ""
     return f"name the folder of a run in reports/{newest}"
 
 
@@ -90,12 +92,12 @@ def read_values(file: Path) -> dict[str, Any]:
         InputError: it is damaged.
     """
     try:
-        found = json.loads(file.read_bytes()) if file.exists() else {}
+        values = json.loads(file.read_bytes()) if file.exists() else {}
     except OSError, ValueError, RecursionError:
-        found = None
-    if not isinstance(found, dict):
+        values = None
+    if not isinstance(values, dict):
         raise InputError(f"{file}: damaged; delete it to see the verdicts")
-    return found
+    return values
 
 
 def interruption(facts: Mapping[str, Any]) -> str:

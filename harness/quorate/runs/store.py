@@ -52,14 +52,16 @@ def judged_tests(run: Path) -> dict[str, Path]:
     if any((run / name).is_file() for name in (TIMELINE, VERDICT)):
         return {}
     files = chain(run.glob(f"*/{TIMELINE}"), run.glob(f"*/{VERDICT}"))
-    found: dict[str, Path] = {}
+    by_id: dict[str, Path] = {}
     folders = {file.parent for file in files}
-    for folder in sorted(one for one in folders if (one / VERDICT).exists() or _is_trial(one)):
+    for folder in sorted(
+        candidate for candidate in folders if (candidate / VERDICT).exists() or _is_trial(candidate)
+    ):
         name = test_file.read(folder).id
-        found[folder.name if name in found else name] = folder  # a copied folder hides no other
-    gone = (case.test for case in durations(run) if case.test not in found)
-    found |= {test: run / test_file.folder_name(test) for test in gone}
-    return dict(sorted(found.items(), key=lambda test: test[1]))
+        by_id[folder.name if name in by_id else name] = folder  # a copied folder hides no other
+    gone = (case.test for case in durations(run) if case.test not in by_id)
+    by_id |= {test: run / test_file.folder_name(test) for test in gone}
+    return dict(sorted(by_id.items(), key=lambda test: test[1]))
 
 
 def write_verdict(test: Path, judgement: Judgement, name: str = VERDICT) -> None:
@@ -166,13 +168,13 @@ def stored(run: Path) -> dict[str, Judgement]:
 
     A test whose verdict is missing or damaged is invalid: it may have been killed.
     """
-    found = {}
+    verdicts = {}
     for name, test in judged_tests(run).items():
         try:
-            found[name] = read_verdict(test)
+            verdicts[name] = read_verdict(test)
         except NoVerdict as error:
-            found[name] = unjudged(str(error))
-    return found
+            verdicts[name] = unjudged(str(error))
+    return verdicts
 
 
 def _is_trial(test: Path) -> bool:
@@ -192,7 +194,7 @@ def judged_anew(test: Path, risks: Sequence[Risk] = ()) -> Judgement:
     """
     if not (other := other_version(test)):
         judged = judge_file(test / TIMELINE, risks)
-        harms = (one for one in judged.breaches if never_accepted(one.finding.rule))
+        harms = (breach for breach in judged.breaches if never_accepted(breach.finding.rule))
         is_sure = any(harm.verdict is Verdict.FAIL for harm in harms)
         cut_off = "" if is_sure or (test / VERDICT).exists() else _cut_off(test)
         return unjudged(f"no verdict was stored{cut_off}") if cut_off else judged
@@ -205,8 +207,10 @@ def judged_anew(test: Path, risks: Sequence[Risk] = ()) -> Judgement:
 def other_version(test: Path) -> str:
     """Return why the judge does not read the format of a test's record, or ""."""
     first = _first_line(test) or b""
-    found = FORMAT.search(first)
-    number = int(found[1]) if found else 1 if b'"source"' in first else FORMATS[-1]
+    if stated := FORMAT.search(first):
+        number = int(stated[1])
+    else:
+        number = 1 if b'"source"' in first else FORMATS[-1]
     if number in FORMATS:
         return ""
     age = "an older" if number < FORMATS[0] else "a newer"
@@ -236,7 +240,7 @@ def differences(before: Judgement, now: Judgement) -> list[str]:
         before.format != now.format or "new_lines" in now.model_fields_set - before.model_fields_set
     )
     keys = {*FIGURES} if earlier else None
-    old, new = (one.model_dump(mode="json", include=keys) for one in (before, now))
+    old, new = (judged.model_dump(mode="json", include=keys) for judged in (before, now))
     return [f"{key}: was {was}, is {value}" for key, was, value in differing(old, new)]
 
 

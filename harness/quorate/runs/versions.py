@@ -60,6 +60,9 @@ def packages_of(before: Path | None, after: Path) -> Iterator[Package]:
     if new is None or (before and old is None):
         return
     was, now = old.tested if old else new.unchanged, new.tested
-    found = [Package(name, was.get(name, ""), now.get(name, "")) for name in sorted(was | now)]
-    yield from (one for one in found if one.before != one.after)
-    yield from (one for one in found if one.before == one.after and STACK.fullmatch(one.name))
+    names = sorted(was | now)
+    packages = [Package(name, was.get(name, ""), now.get(name, "")) for name in names]
+    yield from (package for package in packages if package.before != package.after)
+    for package in packages:
+        if package.before == package.after and STACK.fullmatch(package.name):
+            yield package
