@@ -20,7 +20,7 @@ class Timeout(ClusterError):
 
 
 class Impossible(ClusterError):
-    """A wait ended early, because success has become impossible."""
+    """A wait ended early, because success has become impossible or would come too late."""
 
 
 def observations[T](
@@ -82,7 +82,7 @@ def wait_for[T](
     late = f"not in {waited_s:.0f} s: {sentence}{missing(sentence, lacking(view))}"
     error: ClusterError = Timeout(f"{late}; last seen: {view}")
     if reason:
-        error = Impossible(f"{late}; it has become impossible: {reason}; last seen: {view}")
+        error = Impossible(f"{late}; the wait was given up: {reason}; last seen: {view}")
     error.waited_s = waited_s
     error.unmet = Unmet(sentence, tuple(lacking(view)), waited_s, reason or "")
     raise error

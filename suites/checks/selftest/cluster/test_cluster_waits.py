@@ -69,7 +69,7 @@ def test_a_wait_ends_when_a_node_was_fenced_that_no_fault_intended(
     clock.after(2 * POLL.total_seconds(), lambda: fenced(lab, *targets))
     begin = clock.now_s
     with pytest.raises(
-        Impossible, match=f"^not in 10 s: pigs fly; .* impossible: {named}, no fault intended it; "
+        Impossible, match=f"^not in 10 s: pigs fly; .* given up: {named}, no fault intended it; "
     ):
         cluster.wait_until(NEVER, within=6 * POLL)
     assert clock.now_s == begin + 2 * POLL.total_seconds()

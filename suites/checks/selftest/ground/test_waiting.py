@@ -96,7 +96,7 @@ def test_what_cannot_come_any_more_ends_the_wait_early(clock):
     with pytest.raises(Impossible) as hopeless_wait:
         wait_for("it is up", world, up, within=WITHIN, impossible=hopeless)
     assert str(hopeless_wait.value) == (
-        "not in 1 s: it is up; it has become impossible: the disk is gone; last seen: dead"
+        "not in 1 s: it is up; the wait was given up: the disk is gone; last seen: dead"
     )
     assert clock.now_s - begin == 1
 

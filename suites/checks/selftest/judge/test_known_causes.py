@@ -282,9 +282,10 @@ def test_the_fencer_is_also_lost_with_corosync():
     assert CASES["device-without-fencer"].breach(faults=killed).verdict == "pass"
 
 
-def test_a_node_that_stays_out_explains_each_wait_that_it_has_ended():
+@pytest.mark.parametrize("ending", ["the wait was given up", "it has become impossible"])
+def test_a_node_that_stays_out_explains_each_wait_that_it_has_ended(ending):
     why = "Pacemaker on alpha has stopped after a fatal error"
-    finding = waited(f"not in 11 s: the cluster is settled; it has become impossible: {why}")
+    finding = waited(f"not in 11 s: the cluster is settled; {ending}: {why}")
     case = CASES["fenced-node-returns-early"]
     assert case.breach(finding=finding).cause == "fenced-node-returns-early"
     assert case.breach(finding=finding, line="").cause == ""
