@@ -198,8 +198,8 @@ def resync_target_promoted(site: Site) -> Hits:
 
     It is a race when both nodes return at about the same time. The VM starts, stops and starts.
 
-    Type `crm_resource -r ID -p adjust_master_score -v "SCORES"` in a quiet hour, because the VM
-    restarts.
+    Type `crm_resource -r ID -p adjust_master_score -v "0 0 THIRD FOURTH"` in a quiet hour, because
+    the VM restarts.
     """
     if not site.cib.whole:
         return
@@ -212,6 +212,6 @@ def resync_target_promoted(site: Site) -> Hits:
                 replica.place,
                 f"{replica.id}: a replica without current data has the score {score(scores[1])}",
                 Subject(replica.id),
-                names={"ID": replica.id, "SCORES": safe},
+                names={"ID": replica.id, "THIRD": scores[2], "FOURTH": scores[3]},
                 edits=partial(cib_value, site, "param", replica.id, "adjust_master_score", safe),
             )

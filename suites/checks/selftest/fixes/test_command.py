@@ -17,7 +17,7 @@ from quorate.site.site import Site
 from suites.checks.selftest.fixes.node import Node
 from suites.checks.selftest.manual import assert_is_excerpt, sample
 from suites.checks.selftest.site.collected import visits
-from suites.checks.selftest.site.example import edited, found
+from suites.checks.selftest.site.example import OF_THE_OLD_LAB, edited, found
 
 pytestmark = pytest.mark.programs
 MISTAKES = (
@@ -147,7 +147,8 @@ def test_collected_files_are_fixed_as_collect_would_show_them_afterwards(tmp_pat
     fixes = {one.rule: one for one in folder.read(tmp_path / "new").fixes}
     assert fixes.keys() >= {"slow-peer-holds-writes", "corosync-killable", "wrapper-outdated"}
     assert {edit.nodes for edit in fixes["wrapper-outdated"].edits} == {("bravo",)}
-    assert (done.code, found(tmp_path / "new")) == (0, set()), done.out
+    choices = OF_THE_OLD_LAB - {"fence-device-stays-stopped"}
+    assert (done.code, {rule for rule, _ in found(tmp_path / "new")}) == (0, choices), done.out
 
 
 def as_archive(cluster):
