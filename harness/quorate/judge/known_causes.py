@@ -86,7 +86,7 @@ TABLE = TypeAdapter(list[KnownCause]).validate_python(
 @once
 def possible_causes(record: Record) -> list[KnownCause]:
     """Return the causes whose faults the test has injected, and then those that it states."""
-    causes = []
+    causes: list[KnownCause] = []
     for cause in TABLE:
         for fault in _first_faults(record, cause):
             causes.extend(_with_names(record, replace(cause, fault=fault)))
