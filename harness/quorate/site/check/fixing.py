@@ -63,6 +63,10 @@ class Fixed:
         left = []
         for rule, fix in by_rule.items():
             reason = self.refused.get(rule) or why_withheld(site, fix.edits)
+            if fix.edits and self.fixes and not reason:
+                # Only the files as they were given show what the nodes have not loaded yet.
+                earlier = [edit for made in self.fixes for edit in made.edits]
+                reason = why_withheld(self.before.site, [*earlier, *fix.edits])
             left.append(Fix(rule, by_hand=reason) if reason else fix)
         return left
 
