@@ -40,6 +40,7 @@ class SshTransport:
     needs = Needs()
 
     def __init__(self, target: Target, log: AgentLog, end: threading.Event) -> None:
+        """Prepare to write the agents' lines into `log` until `end` is set."""
         assert isinstance(target, ExistingCluster)
         self._target, self._log, self._end = target, log, end
 
@@ -65,7 +66,7 @@ class SshTransport:
         """Do nothing: the agents have ended with their sessions."""
 
     def collect(self, node: Node) -> str:
-        """Measure the clock. The node stores no line."""
+        """Measure the node's clock a last time, and return "": the node stores no line."""
         self._log.note_clock(node, measure(self._target.shell, node))
         return ""
 
@@ -73,12 +74,16 @@ class SshTransport:
 def lines_of(
     shell: UserSsh, node: Node, command: str, *, after_s: float, end: threading.Event
 ) -> Iterator[str]:
-    """Yield the lines of a command until `end` is set. Raises Unreachable if they end before."""
+    """Run `command` on `node`, and yield its lines until `end` is set.
+
+    The node ends the command after `after_s` without a heartbeat. Raises Unreachable if the lines
+    end early.
+    """
     with shell.session(node, WATCHED.format(command=command, after_s=after_s)) as session:
-        due_s = 0.0
+        next_heartbeat_s = 0.0
         while not end.is_set():
-            if lab_time.now_s() >= due_s:
+            if lab_time.now_s() >= next_heartbeat_s:
                 session.send("\n")
-                due_s = lab_time.now_s() + HEARTBEAT.total_seconds()
+                next_heartbeat_s = lab_time.now_s() + HEARTBEAT.total_seconds()
             with suppress(TimeoutError):
                 yield session.line(HEARTBEAT)

@@ -28,16 +28,19 @@ PATIENCE = timedelta(seconds=5)
 
 
 class BootLog(Observer):
-    """Notes what `PowerLog` does. A node counts as off from its last answer to its next boot."""
+    """Observes the nodes' power through their boot ids, and notes the events of `PowerLog`.
+
+    A node counts as off from its last answer to its next boot.
+    """
 
     name, watching = POWER_LOG.name, POWER_LOG.limits
 
     def __init__(self, target: Target, timeline: Timeline, *, after_s: int) -> None:
-        """Its shell on a node ends after `after_s` without a question."""
+        """Prepare one thread for each node. A node's shell ends after `after_s` of silence."""
         self._target, self._timeline = target, timeline
         self._nodes = target.plan.nodes.values()
         self._dialog = f"while read -r -t {after_s} _; do {QUERY}; done"
-        self._seen: dict[str, tuple[str, float]] = {}
+        self._last_answers: dict[str, tuple[str, float]] = {}
         """By node: its boot id, and when it last answered."""
         self._end = threading.Event()
         self._threads = [
@@ -46,25 +49,25 @@ class BootLog(Observer):
         ]
 
     def start(self) -> None:
-        """See `Observer.start`."""
+        """Note that each node is on, and start to poll the boot ids."""
         self._target.shell.each(self._nodes, self._note_state)
         for thread in self._threads:
             thread.start()
 
     def stop(self) -> None:
-        """See `Observer.stop`."""
+        """End the polling, and wait for its threads."""
         self._end.set()
         for thread in filter(threading.Thread.is_alive, self._threads):
             thread.join()
 
     def collect(self) -> None:
-        """Note each node's power at the end. Of a silent one, ask the fence device."""
+        """Note each node's power at the end of the test; for a silent node, ask its device."""
         self.stop()
         for node in self._nodes:
             try:
                 self._note_state(node)
             except LabError as error:
-                if node.name in self._seen and self._is_off(node.name):
+                if node.name in self._last_answers and self._is_off(node.name):
                     self._note_loss(node.name)
                     self._timeline.note(PowerState(node=node.name, on=False))
                 else:
@@ -72,6 +75,7 @@ class BootLog(Observer):
                     self._timeline.note(blind)
 
     def _watch(self, node: Node) -> None:
+        """Poll the node's boot id until the observer stops. Log in again if the session breaks."""
         shell, period_s = self._target.shell, lab_time.machine_s(PERIOD_S)
         while not self._end.is_set():
             with suppress(Unreachable), shell.dialog(node, self._dialog, deadline=PATIENCE) as ask:
@@ -80,24 +84,31 @@ class BootLog(Observer):
             self._end.wait(lab_time.machine_s(1))
 
     def _note_state(self, node: Node) -> None:
+        """Ask the node for its boot id, and note that it is on. Raises LabError if it is silent."""
         self._note_answer(node.name, self._target.shell.check(node, QUERY))
         self._timeline.note(PowerState(node=node.name, on=True))
 
     def _note_answer(self, node: str, answer: str) -> None:
-        (boot, up_s), now_s = answer.split(), lab_time.now_s()
-        if node in self._seen and self._seen[node][0] != boot:
+        """Remember a node's answer to `QUERY`, and note a reboot if the boot id is new."""
+        boot, up_s = answer.split()
+        now_s = lab_time.now_s()
+        if node in self._last_answers and self._last_answers[node][0] != boot:
             started_s = max(self._note_loss(node), now_s - float(up_s))
             self._timeline.note(PowerChange(at_s=started_s, node=node, change=STARTED))
-        self._seen[node] = boot, now_s
+        self._last_answers[node] = boot, now_s
 
     def _note_loss(self, node: str) -> float:
-        """If a fault came between the last answer and the next question, it came first."""
-        _, last_s = self._seen[node]
+        """Note that `node` lost its power after its last answer, and return the time.
+
+        If a fault came between the last answer and the next question, the fault came first.
+        """
+        _, last_s = self._last_answers[node]
         faults_s = (fault.at_s for fault in self._timeline.of(FaultInjecting))
         lost_s = max([last_s, *(at_s for at_s in faults_s if at_s <= last_s + 2 * PERIOD_S)])
         return self._timeline.note(PowerChange(at_s=lost_s, node=node, change="stopped")).at_s
 
     def _is_off(self, node: str) -> bool:
+        """Return whether the fence device reports `node` as off; False if it cannot tell."""
         try:
             return not self._target.power.is_running(node)
         except LabError, Unsupported:

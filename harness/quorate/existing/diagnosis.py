@@ -25,7 +25,7 @@ from quorate.target.shell import Unreachable
 Cause = tuple[str, str]
 """What is wrong, and its fix."""
 RULES = "nft list ruleset"
-TRY = """timeout 3 bash -c '[ $1 = 0 ] && exec ping -nc1 $0; : <>/dev/tcp/$0/$1' {} {} >&2 &&
+KNOCK = """timeout 3 bash -c '[ $1 = 0 ] && exec ping -nc1 $0; : <>/dev/tcp/$0/$1' {} {} >&2 &&
     echo answers
 grep -qs 1 /proc/sys/net/bridge/bridge-nf-call-iptables && echo filters"""
 COROSYNC_LOG = "journalctl -b -u corosync -o cat -n 200"
@@ -38,8 +38,12 @@ PORT = 5405
 
 
 def diagnose(target: ExistingCluster, victims: Collection[str]) -> Iterator[Diagnosed]:
-    """Yield why a node stays outside, and why a service is silent. No victim is the reason."""
-    view = best_view(present := target.look())
+    """Yield why each stray node stays outside the cluster, and why each service is silent.
+
+    The `victims` of the fault do not count as nodes that could run a service.
+    """
+    present = target.look()
+    view = best_view(present)
     for node in strays(target, present):
         with suppress(Unreachable):  # then the logs must tell
             cause, fix = why_alone(target, node)
@@ -48,19 +52,21 @@ def diagnose(target: ExistingCluster, victims: Collection[str]) -> Iterator[Diag
         guest = target.topology.guests[key_of(name)]
         if (node := serving_node(target.site, view, guest.resource)) in present:
             with suppress(Unreachable):
-                apart = _left_behind(target, view, guest.resource, node)
+                apart = _address_apart_from_server(target, view, guest.resource, node)
                 cause, fix = apart or why_silent(target, name, node, problem)
                 yield Diagnosed(subject=guest.name, node=node, cause=cause, fix=fix)
-        elif view.dc and (left := [node for node in present if node not in victims]):
-            parts = (each.id for each in tied_to(target.site, guest.resource))
-            whys = (question.why_not(target, view.dc, part, left) for part in parts)
-            if cause := next(filter(None, whys), ""):
+        elif view.dc and (survivors := [node for node in present if node not in victims]):
+            parts = (resource.id for resource in tied_to(target.site, guest.resource))
+            reasons = (question.why_not(target, view.dc, part, survivors) for part in parts)
+            if cause := next(filter(None, reasons), ""):
                 yield Diagnosed(subject=guest.name, node="", cause=cause)
 
 
-def _left_behind(target: ExistingCluster, view: Pacemaker, name: str, node: str) -> Cause | None:
-    """Return that an address is on a node without the server that starts after it."""
-    places = {each.name: each.nodes for each in view.resources}
+def _address_apart_from_server(
+    target: ExistingCluster, view: Pacemaker, name: str, node: str
+) -> Cause | None:
+    """Return the cause if the address `name` runs on `node`, and its server elsewhere."""
+    places = {resource.name: resource.nodes for resource in view.resources}
     address, servers = top_of(target.site.cib.resources[name]), ordered_after(target.site, name)
     for server in servers:
         if (nodes := places.get(server.id)) and node not in nodes:
@@ -72,96 +78,126 @@ def _left_behind(target: ExistingCluster, view: Pacemaker, name: str, node: str)
 
 def why_alone(target: ExistingCluster, node: str) -> Cause:
     """Return why Corosync on a node that answers over SSH sees no other one."""
-    had = target.health[node].addresses
-    devices = listeners.parse_sockets(_output(target, node, listeners.QUERY)).devices
-    for link in parse_membership(_output(target, node, MEMBERSHIP)).links:
-        if link.address not in ("", old := had.get(link.number, "")):
+    old_addresses = target.health[node].addresses
+    devices = listeners.parse_sockets(_run_on_node(target, node, listeners.QUERY)).devices
+    for link in parse_membership(_run_on_node(target, node, MEMBERSHIP)).links:
+        if link.address not in ("", old := old_addresses.get(link.number, "")):
             text = f"Corosync on {node} has the address {link.address}, and not {old} as before"
-            if line := _output(target, node, f"grep -Fwm1 {shlex.quote(link.address)} /etc/hosts"):
+            if line := _run_on_node(
+                target, node, f"grep -Fwm1 {shlex.quote(link.address)} /etc/hosts"
+            ):
                 text += f', because its /etc/hosts has the line "{" ".join(line.split())}"'
             return text, f"Write {old} as its ring{link.number}_addr in corosync.conf."
-    if lost := " and ".join(address for address in had.values() if address not in devices):
+    if lost := " and ".join(
+        address for address in old_addresses.values() if address not in devices
+    ):
         text = f"{node} does not have the address {lost} after its boot"
         return text, f"Add that address to the network configuration of {node}."
-    if cause := next(_blocked_links(target, node, devices), None):
+    if cause := next(_links_blocked_by_firewall(target, node, devices), None):
         return cause
     fix = f"Compare corosync.conf, authkey and the network of {node} with those of the others."
-    if lines := COMPLAINT.findall(_output(target, node, COROSYNC_LOG)):
+    if lines := COMPLAINT.findall(_run_on_node(target, node, COROSYNC_LOG)):
         return f'Corosync on {node} reported "{masked_log(lines[-1].strip())}"', fix
     return f"Corosync on {node} gets no answer from the other nodes, and logs no error", fix
 
 
 def why_silent(target: ExistingCluster, name: str, node: str, problem: str) -> Cause:
-    """Return why a service that runs on a node does not answer its probe from this machine."""
+    """Return why the service `name`, which runs on `node`, fails its probe with `problem`."""
     service = target.inventory.services[name]
-    packet = _packet(service)
-    at = f"{packet.destination}{f' port {packet.port}' if packet.port else ''}"
-    if packet.port and _connects(packet):
-        text = f"{name} on {node} takes connections at {at}, but its probe fails ({problem})"
+    packet = _first_packet(service)
+    endpoint = f"{packet.destination} port {packet.port}" if packet.port else packet.destination
+    if packet.port and _accepts_connection(packet):
+        text = f"{name} on {node} takes connections at {endpoint}, but its probe fails ({problem})"
         return text, f"Compare the configuration and the data of {name} between the nodes."
-    sockets = listeners.parse_sockets(_output(target, node, listeners.QUERY))
-    tried = _tried(target, node, packet)
+    sockets = listeners.parse_sockets(_run_on_node(target, node, listeners.QUERY))
+    local_result = _probe_from_node(target, node, packet)
     device = sockets.devices.get(packet.destination, "")
-    on_port = [one for one in sockets.listeners if (one.protocol, one.port) == ("tcp", packet.port)]
-    if device and packet.port and not any(one.serves(packet.destination) for one in on_port):
-        text = f"nothing listens at {at} on {node}"
-        if others := " and ".join(sorted({one.address for one in on_port})):
+    on_port = [
+        listener
+        for listener in sockets.listeners
+        if (listener.protocol, listener.port) == ("tcp", packet.port)
+    ]
+    if (
+        device
+        and packet.port
+        and not any(listener.serves(packet.destination) for listener in on_port)
+    ):
+        text = f"nothing listens at {endpoint} on {node}"
+        if others := " and ".join(sorted({listener.address for listener in on_port})):
             text += f": {on_port[0].program or 'the server'} listens only at {others}"
-        return (
-            text,
-            f"Let the server on {node} listen at {packet.destination}, too.",
-        )
-    text = f"{name} gives no answer at {at}, not even to {node} itself"
+        return text, f"Let the server on {node} listen at {packet.destination}, too."
+    text = f"{name} gives no answer at {endpoint}, not even to {node} itself"
     fix = f"See the log of {name} itself."
-    if "answers" in tried:
-        text = f"{name} answers at {at} on {node} itself, but not from outside"
+    if "answers" in local_result:
+        text = f"{name} answers at {endpoint} on {node} itself, but not from outside"
         fix = f"Check the firewall, the routes and the switch port of {node}."
-    if rule := _dropping_rule(target, node, packet._replace(device=device), tried):
-        what = f"TCP port {packet.port}" if packet.port else "pings"
-        return f"{text}: {rule} stops the probe", f"Allow {what} in the firewall of {node}."
+    if rule := _dropping_rule(target, node, packet._replace(device=device), local_result):
+        traffic = f"TCP port {packet.port}" if packet.port else "pings"
+        return f"{text}: {rule} stops the probe", f"Allow {traffic} in the firewall of {node}."
     return text, fix
 
 
-def walled_off(target: ExistingCluster, view: Pacemaker) -> str | None:
-    """Return that a firewall hides a service which answers on its node. No wait changes that."""
+def firewall_hiding_a_service(target: ExistingCluster, view: Pacemaker) -> str | None:
+    """Return a sentence if a node's firewall stops the probe of a running service, else None.
+
+    Such a service answers on its own node, and no wait makes it answer from outside.
+    """
     for name in probes.problems(target.inventory.services):
         node = serving_node(target.site, view, target.topology.guests[key_of(name)].resource)
-        packet = _packet(target.inventory.services[name])
-        if node and not (packet.port and _connects(packet)):
+        packet = _first_packet(target.inventory.services[name])
+        if node and not (packet.port and _accepts_connection(packet)):
             with suppress(Unreachable):
-                devices = listeners.parse_sockets(_output(target, node, listeners.QUERY)).devices
+                devices = listeners.parse_sockets(
+                    _run_on_node(target, node, listeners.QUERY)
+                ).devices
                 packet = packet._replace(device=devices.get(packet.destination, ""))
-                tried = _tried(target, node, packet)
-                if "answers" in tried and _dropping_rule(target, node, packet, tried):
+                local_result = _probe_from_node(target, node, packet)
+                if "answers" in local_result and _dropping_rule(target, node, packet, local_result):
                     return f"the firewall of {node} stops the probe of {name}"
     return None
 
 
-def _tried(target: ExistingCluster, node: str, packet: Packet) -> str:
-    return _output(target, node, TRY.format(shlex.quote(packet.destination), packet.port))
+def _probe_from_node(target: ExistingCluster, node: str, packet: Packet) -> str:
+    """Try the packet's destination from `node` itself, and return the words that describe it.
+
+    The output has "answers" if the destination does, and "filters" if the node's bridges pass
+    packets to its firewall.
+    """
+    return _run_on_node(target, node, KNOCK.format(shlex.quote(packet.destination), packet.port))
 
 
-def _dropping_rule(target: ExistingCluster, node: str, packet: Packet, tried: str) -> str:
-    """A packet without a device is for a VM. A bridge passes it to the firewall only if told to."""
-    if not (packet.device or "filters" in tried):
+def _dropping_rule(target: ExistingCluster, node: str, packet: Packet, local_result: str) -> str:
+    """Return the firewall rule on `node` that drops `packet`, or "".
+
+    A packet without a device is for a VM. A bridge passes it to the firewall only if told to.
+    """
+    if not (packet.device or "filters" in local_result):
         return ""
-    return dropped_by(_output(target, node, RULES), packet, "input" if packet.device else "forward")
+    return dropped_by(
+        _run_on_node(target, node, RULES), packet, "input" if packet.device else "forward"
+    )
 
 
-def _blocked_links(target: ExistingCluster, node: str, devices: dict[str, str]) -> Iterator[Cause]:
-    rules, totem = _output(target, node, RULES), target.site.corosync.totem
-    stated = [one["mcastport"].value for one in totem.all("interface")]
-    peer = next(one for name, one in target.health.items() if name != node)
+def _links_blocked_by_firewall(
+    target: ExistingCluster, node: str, devices: dict[str, str]
+) -> Iterator[Cause]:
+    """Yield a cause for each link of Corosync whose packets the firewall of `node` drops."""
+    rules = _run_on_node(target, node, RULES)
+    interfaces = target.site.corosync.totem.all("interface")
+    stated_ports = [interface["mcastport"].value for interface in interfaces]
+    peer = next(health for name, health in target.health.items() if name != node)
     for link, address in target.health[node].addresses.items():
-        port = next((int(one) for one in stated[link : link + 1] if one.isdecimal()), PORT + link)
+        port = PORT + link
+        if link < len(stated_ports) and stated_ports[link].isdecimal():
+            port = int(stated_ports[link])
         packet = Packet(peer.addresses.get(link, ""), address, "udp", port, devices[address])
         if rule := dropped_by(rules, packet):
             fix = f"Allow UDP port {port} in the firewall that {node} loads at its boot."
             yield f"on {node}, {rule} stops the packets of Corosync", fix
 
 
-def _packet(service: Probed) -> Packet:
-    """Return the first packet of a probe. Of a service that has no known port, take a ping."""
+def _first_packet(service: Probed) -> Packet:
+    """Return the first packet of the service's probe; a ping if no port is known."""
     port, source, destination = service.url.port or 0, "", service.host
     with suppress(OSError):
         name = service.url.scheme.replace("dns", "domain").replace("mariadb", "mysql")
@@ -174,11 +210,13 @@ def _packet(service: Probed) -> Packet:
     return Packet(source, destination, "tcp" if port else "icmp", port)
 
 
-def _connects(packet: Packet) -> bool:
+def _accepts_connection(packet: Packet) -> bool:
+    """Return whether this machine can open a TCP connection to the packet's destination."""
     with suppress(OSError), socket.create_connection((packet.destination, packet.port), timeout=2):
         return True
     return False
 
 
-def _output(target: ExistingCluster, node: str, command: str) -> str:
+def _run_on_node(target: ExistingCluster, node: str, command: str) -> str:
+    """Run `command` on `node`, and return its output, whatever its exit status."""
     return target.shell.run(target.topology.nodes[node], command).stdout

@@ -23,39 +23,44 @@ NAME = "timeout 30 crm_node --name || uname -n"
 def read_site(
     shell: Shell, nodes: Iterable[Node], secrets: dict[str, Secrets] | None = None
 ) -> Site:
-    """Read what `quorate collect` does, with masks. `secrets` gets what they hide on each node.
+    """Collect the files of `nodes` as `quorate collect` does, and return them as a site.
+
+    Secrets are masked. If `secrets` is given, it gets what the masks hide on each node.
 
     Raises:
         LabError: a node does not answer, or has no CIB.
         InputError: an address leads to another node.
     """
-    names, site = _read(shell, nodes, secrets)
-    for name, found in names.items():
-        if short(found) != short(name):
-            raise InputError(f"nodes.{name}: that address leads to {found}; correct the inventory")
+    names, site = _collect_site(shell, nodes, secrets)
+    for name, actual_name in names.items():
+        if short(actual_name) != short(name):
+            raise InputError(
+                f"nodes.{name}: that address leads to {actual_name}; correct the inventory"
+            )
     return site
 
 
 def read_node(shell: Shell, node: Node) -> tuple[str, Site]:
     """Return a node's name in Pacemaker, and what its files say. Raises LabError."""
-    names, site = _read(shell, [node])
+    names, site = _collect_site(shell, [node])
     return names[node.name], site
 
 
-def _read(
+def _collect_site(
     shell: Shell, nodes: Iterable[Node], secrets: dict[str, Secrets] | None = None
 ) -> tuple[dict[str, str], Site]:
+    """Run the collector on `nodes`. Return each node's name in Pacemaker, and the site."""
     command = f"{NAME}; sh -c {shlex.quote(collect.SCRIPT.read_text())}"
     files, shared, names = Files("the cluster"), list[str](), {}
     for name, output in shell.each(nodes, lambda node: shell.check(node, command)).items():
         try:
-            _, found = collect.unpack(name, output, shared)
+            _, texts = collect.unpack(name, output, shared)
         except LabError:
             raise LabError(f"{name}: has no CIB; name only nodes that run Pacemaker") from None
         if secrets is not None:
             secrets[name] = collect.secrets_of(output)
         names[name] = output.partition("\0")[0].strip()
-        for path, text in found.items():
+        for path, text in texts.items():
             files.read(f"{name}/{path}", BytesIO(text.encode()))
     return names, Site(files)
 
@@ -68,28 +73,33 @@ def topology_for(site: Site, inventory: Inventory, nodes: Collection[Health]) ->
     """
     if wrong := [*other_nodes(inventory.addresses, site.nodes)]:
         raise InputError(first_of(wrong))
-    found = topology_of(site, {name: one.host for name, one in inventory.services.items()})
+    whole_topology = topology_of(
+        site, {name: probe.host for name, probe in inventory.services.items()}
+    )
     for name in inventory.services if inventory.allow else ():
-        if site.cib.resources[found.guests[key_of(name)].resource].is_clone:
+        if site.cib.resources[whole_topology.guests[key_of(name)].resource].is_clone:
             raise InputError(f"services.{name}: a clone does not fail over; name its IP address")
-    volumes = _volumes_in_use(site, found, nodes)
+    volumes = _volumes_in_use(site, whole_topology, nodes)
     guests = {}
     for name, service in inventory.services.items():
-        guest, stores = found.guests[key_of(name)], tuple(dict.fromkeys(service.write))
+        guest, stores = whole_topology.guests[key_of(name)], tuple(dict.fromkeys(service.write))
         volume = guest.volume if guest.volume in volumes else ""
         guests[guest.name] = service.guest(stores, guest.model_copy(update={"volume": volume}))
     storage = {
         "storage": "drbd" if volumes else "none",
-        "unseen_storage": "the VMs' storage" if found.by_domain and not volumes else "",
+        "unseen_storage": "the VMs' storage" if whole_topology.by_domain and not volumes else "",
     }
-    return Topology(**{**dict(found), "guests": guests, "volumes": volumes, **storage})
+    return Topology(**{**dict(whole_topology), "guests": guests, "volumes": volumes, **storage})
 
 
-def _volumes_in_use(site: Site, found: Topology, nodes: Iterable[Health]) -> dict[str, Volume]:
-    """Leave out the disabled ones. The kernel knows a minor number, whichever file states it."""
+def _volumes_in_use(site: Site, topology: Topology, nodes: Iterable[Health]) -> dict[str, Volume]:
+    """Return the DRBD volumes that are not disabled, with the minor numbers that `nodes` report.
+
+    The kernel knows a minor number, whichever file states it.
+    """
     minors = {name: minor for node in nodes for name, minor in node.minors.items()}
     return {
         name: volume.model_copy(update={"minor": minors.get(name, volume.minor)})
-        for name, volume in found.volumes.items()
+        for name, volume in topology.volumes.items()
         if not site.cib.resources[volume.resource].is_stopped
     }

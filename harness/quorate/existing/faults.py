@@ -63,26 +63,30 @@ class Allowable(ShellFault):
 
     @property
     def needs_proved_devices(self) -> bool:
-        """Whether two nodes could fence after it, if a device hits the wrong one."""
+        """Whether the fault must wait until each fence device is proved to hit its own node.
+
+        Two nodes could fence each other after it, if a device hits the wrong one.
+        """
         return False
 
     def commands(self, target: ExistingCluster) -> Commands:
-        """Return its commands for this cluster."""
+        """Return the commands that check, inject and revert this fault on `target`."""
         node, texts = self.victims[0], (self.READY, self.INJECT, self.LIFT)
         words = {**self.words(target.plan), "start": target.before[node.name].start}
         return Commands(node, *(Template(text).safe_substitute(words) for text in texts))
 
     def reverting_nodes(self, target: ExistingCluster) -> list[Node]:
-        """Return the nodes of which each can revert it."""
+        """Return the nodes that can revert this fault, each on its own; the victims last."""
         if not self.IN_CIB:
             return [self.commands(target).node]
         return sorted(target.topology.nodes.values(), key=lambda node: node in self.victims)
 
     def place(self, plan: Plan) -> Node | None:
+        """Return the node that runs the fault's commands, or None if any member can."""
         return None if self.IN_CIB else self.victims[0]
 
     def lift(self, target: Target) -> None:
-        """Remove what it leaves at once. If no node can do that, the lost ones come back first."""
+        """Revert the fault. If no node can do that at once, bring the lost nodes back first."""
         assert isinstance(target, ExistingCluster)
         nodes, command = self.reverting_nodes(target), self.commands(target).revert
 
@@ -112,13 +116,15 @@ class Move(Allowable, operations.Move):
 
     @property
     def step(self) -> tuple[str, ...]:
+        """The arguments of `quorate-safe --if` for this move."""
         return "move", self.group or self.guest.resource, self.destination.name
 
     def effects(self, plan: Plan) -> Effects:
-        """Constraints may take other services of the node with it."""
+        """Promise no effects: constraints may take other services of the node along."""
         return Effects()
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the values for the command templates, with the whole group as the resource."""
         return {**super().words(plan), "resource": self.group or self.guest.resource}
 
 
@@ -134,6 +140,7 @@ class Standby(Allowable, operations.Standby):
     LEAVES, IN_CIB = "the standby", True
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the values for the command templates; `undo` restores the old attribute."""
         undo = f"--update {self.stated}" if self.stated else "--delete"
         return {**super().words(plan), "undo": undo}
 
@@ -157,10 +164,11 @@ class Fence(Allowable, NodeFault):
     bites_in_silence = True
 
     def effects(self, plan: Plan) -> Effects:
+        """Declare that the node leaves the cluster, and is then fenced by hand."""
         return Effects(leave=(self.node.name,), fencing="by hand")
 
     def order(self, target: ExistingCluster) -> str:
-        """Return the command for another node, with the cluster's own action and timeout."""
+        """Return the `stonith_admin` command that fences the node with the cluster's settings."""
         options = target.site.options
         action = "fence" if options["stonith-action"].is_("off", "poweroff") else "reboot"
         timeout_s = options["stonith-timeout"].seconds(60)
@@ -180,6 +188,7 @@ class KilledCorosync(Allowable, process.KilledProcess):
     LIFT = f"rm -f {process.MARK}; $start"
 
     def impact(self, topology: Topology) -> Impact | None:
+        """Return the impact of a lost node."""
         return NODE_LOST
 
 
@@ -209,6 +218,7 @@ class CutLink(Allowable, NodeFault):
 
     @property
     def step(self) -> tuple[str, ...]:
+        """The arguments of `quorate-safe --if` for this cut."""
         return "cut", self.node.name, str(self.link)
 
     @property
@@ -217,32 +227,42 @@ class CutLink(Allowable, NodeFault):
 
     @property
     def needs_proved_devices(self) -> bool:
+        """Whether the cut parts the nodes, so that they may fence each other."""
         return bool(self.parted)
 
     def impact(self, topology: Topology) -> Impact:
+        """Return what the cut may do: stall replication, or have a parted node fenced."""
         if not self.parted:
             return Impact("replication_loss", guests="wait", nodes=tuple(topology.nodes))
-        if self.parted[1:]:
+        if len(self.parted) > 1:
             return Impact("isolation", "one is fenced", "may leave", nodes=tuple(topology.nodes))
         return Impact("isolation", "fenced", "leave")
 
     def effects(self, plan: Plan) -> Effects:
+        """Declare that the parted nodes leave; with another link, that nobody is fenced."""
         if self.parted:
             return Effects(leave=tuple(node.name for node in self.parted), lingers=False)
         return Effects(fencing="none", lingers=False)
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the errors that DRBD logs when it refuses to promote a parted node."""
         for node in self.parted:
             yield from process.refused_promotion(node, plan)
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the nftables rules of the cut, as `rules` for the command templates."""
         rules = [f"add table {TABLE}"]
-        for hook, end in (("input", "saddr"), ("output", "daddr")):
+        for hook, peer_field in (("input", "saddr"), ("output", "daddr")):
             rules.append(f"add chain {TABLE} {hook} {{ type filter hook {hook} priority -300; }}")
-            rules += (f"add rule {TABLE} {hook} tcp {one} 22 accept" for one in ("sport", "dport"))
+            rules += (
+                f"add rule {TABLE} {hook} tcp {port_field} 22 accept"
+                for port_field in ("sport", "dport")
+            )
             for address in self.addresses:
                 family = "ip6" if address.version == 6 else "ip"
-                rules.append(f"add rule {TABLE} {hook} {family} {end} {address} counter drop")
+                rules.append(
+                    f"add rule {TABLE} {hook} {family} {peer_field} {address} counter drop"
+                )
         return {"rules": "\n".join(rules)}
 
 
@@ -254,6 +274,7 @@ class PowerCut(Allowable, power.PowerOff):
     UNREADY = "the fence device does not report that the node is on; check its address and plug"
 
     def commands(self, target: ExistingCluster) -> Commands:
+        """Return the fence agent's calls for status, off and on, and the node that runs them."""
         name, command = self.node.name, target.power.command
         switches = command(name, "status"), command(name, "off"), command(name, "on")
         return Commands(target.power.operator(name), *switches)
@@ -263,6 +284,7 @@ class PowerCut(Allowable, power.PowerOff):
         return True
 
     def inject(self, target: Target) -> None:
+        """Switch the node off, and raise ClusterError unless it alone has lost its power."""
         assert isinstance(target, ExistingCluster)
         try:
             super().inject(target)
@@ -272,16 +294,21 @@ class PowerCut(Allowable, power.PowerOff):
             require_loss(target, self.node)
 
     def lift(self, target: Target) -> None:
+        """Switch the node on again, and wait until it is a member."""
         assert isinstance(target, ExistingCluster)
         bring_back(target)
 
     def bites(self, target: Target) -> bool:
-        """The node is silent or has booted anew. The device is left to Pacemaker meanwhile."""
+        """Return whether the node is silent or has booted anew.
+
+        The fence device is not asked, since Pacemaker needs it meanwhile.
+        """
         assert isinstance(target, ExistingCluster)
         booted = f"! grep -q {target.before[self.node.name].boot} /proc/sys/kernel/random/boot_id"
         return succeeds(target, self.node, booted, silent=True)
 
     def gone(self, target: Target) -> bool:
+        """Return whether the fence device reports that the node is on again."""
         try:
             return target.power.is_running(self.node.name)
         except LabError:  # Pacemaker's monitor may have the device's only login
@@ -292,8 +319,12 @@ FAULTS = (Move, Standby, Fence, CutLink, KilledCorosync, PowerCut)
 
 
 def require_loss(target: ExistingCluster, node: Node, refusal: str = "") -> None:
-    """Raise ClusterError unless a device has just hit that node, and no other."""
-    within, every = timedelta() if refusal else SWITCHING, timedelta(seconds=1)
+    """Raise ClusterError unless a fence device has just switched off `node`, and no other.
+
+    `refusal` is the device's error, if it gave one. Then nothing is waited for.
+    """
+    within = timedelta() if refusal else SWITCHING
+    every = timedelta(seconds=1)
     for present in observations(target.look, within=within, every=every):
         if hit := lost(target.before, present):
             break

@@ -34,10 +34,11 @@ def prove(target: ExistingCluster, cluster: Cluster, fault: Fence) -> None:
     refusal = ""
     with suppress(Unreachable):  # the device may have hit the node that asks
         deadline = target.timings.patience + timedelta(minutes=1)
-        done = target.shell.run(
+        result = target.shell.run(
             cluster.some_member(but=node), fault.order(target), deadline=deadline
         )
-        refusal = "" if done.ok else " ".join(done.stderr.split()) or "stonith_admin has failed"
+        if not result.ok:
+            refusal = " ".join(result.stderr.split()) or "stonith_admin has failed"
     require_loss(target, node, refusal)
     if refusal:
         raise ClusterError(f"{node} lost its power, but {devices} did not confirm it: {refusal}")

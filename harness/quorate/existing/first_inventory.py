@@ -42,10 +42,10 @@ def ask(login: str, ssh_config: Path | None = None) -> str:
         name, site = read_node(shell, node)
     finally:
         shell.close()
-    hosts = {each: _host_of(site, each, name, host) for each in site.nodes}
+    hosts = {member: _ssh_address(site, member, name, host) for member in site.nodes}
     interfaces, sockets = _read_interfaces_and_sockets(replace(given, addresses=hosts), site)
-    keys = {"user": user, "ssh_config": str(ssh_config.absolute()) if ssh_config else ""}
-    lines = [f"{key}: {_scalar(value)}" for key, value in keys.items() if value]
+    login_settings = {"user": user, "ssh_config": str(ssh_config.absolute()) if ssh_config else ""}
+    lines = [f"{key}: {_yaml_scalar(value)}" for key, value in login_settings.items() if value]
     lines += describe(site, name, host, interfaces, sockets)
     return "".join(f"{line}\n" for line in lines)
 
@@ -56,18 +56,20 @@ def _read_interfaces_and_sockets(
     """Return virsh's interfaces of each VM, and the sockets of each node that takes the login."""
     shell, interfaces = UserSsh(inventory), {vm.id: "" for vm in site.guests}
 
-    def of_node(node: Node) -> Sockets:
+    def read_from_node(node: Node) -> Sockets:
+        """Return the sockets of `node`, and note the interfaces of the VMs that it runs."""
         with suppress(Unreachable):  # the first test says why
             for vm in site.guests:
                 query = VM_ADDRESSES.format(shlex.quote(domain_of(site, vm)))
                 answer = shell.run(node, query).stdout
-                interfaces[vm.id] = answer if "ipv4" in answer else interfaces[vm.id]
+                if "ipv4" in answer:
+                    interfaces[vm.id] = answer
             return parse_sockets(shell.run(node, listeners.QUERY).stdout)
         return Sockets({}, [])
 
     try:
         nodes = (Node(role=Role.DATA).named(name) for name in inventory.addresses)
-        return interfaces, [*shell.each(nodes, of_node).values()]
+        return interfaces, [*shell.each(nodes, read_from_node).values()]
     finally:
         shell.close()
 
@@ -75,24 +77,32 @@ def _read_interfaces_and_sockets(
 def describe(
     site: Site, name: str, host: str, interfaces: Mapping[str, str], sockets: Sequence[Sockets] = ()
 ) -> Iterator[str]:
-    """Yield the lines for a site whose node `name` is at `host`. `interfaces` are virsh's."""
+    """Yield the inventory's lines for `site`, whose node `name` was reached at `host`.
+
+    `interfaces` has the output of `virsh domifaddr` for each VM.
+    """
     yield "nodes:"
     for node in site.nodes:
-        yield f"  {_scalar(node)}: {_scalar(_host_of(site, node, name, host))}"
+        yield f"  {_yaml_scalar(node)}: {_yaml_scalar(_ssh_address(site, node, name, host))}"
     probes = dict(first_probes(site, interfaces, sockets))
     yield "services:" if any(probes.values()) else "# services:"
     for service, probe in probes.items():
-        line = f'{_scalar(service)}: {{probe: "{probe or "ping://ADDRESS"}"}}'
+        line = f'{_yaml_scalar(service)}: {{probe: "{probe or "ping://ADDRESS"}"}}'
         if not probe:
             yield f"  # {line}  # its address is not known"
+        elif probe.startswith("ping:"):
+            yield f"  {line}{ONLY_PING}"
         else:
-            yield f"  {line}{ONLY_PING if probe.startswith('ping:') else ''}"
+            yield f"  {line}"
     yield f"# The faults are real. Before the cluster goes live, allow: [{', '.join(FAULTS)}]"
     yield "allow: []"
 
 
-def _host_of(site: Site, node: str, name: str, host: str) -> str:
-    """Reach a node as the first one was reached: in its domain, or on its link of Corosync."""
+def _ssh_address(site: Site, node: str, name: str, host: str) -> str:
+    """Guess the SSH address of `node`, given that node `name` was reached at `host`.
+
+    It is in the same domain, or on the same link of Corosync.
+    """
     if short(node) == short(name):
         return host
     if short(host) == short(name):
@@ -101,7 +111,7 @@ def _host_of(site: Site, node: str, name: str, host: str) -> str:
     return next((listed(site, node)[ring].value for ring in rings), "") or node
 
 
-def _scalar(text: str) -> str:
-    """Quote what YAML would read as something else."""
+def _yaml_scalar(text: str) -> str:
+    """Return `text` for YAML, quoted if YAML would read it as something else."""
     is_plain = re.fullmatch(r"(?!(?i:true|false|null)$)[A-Za-z/][\w./-]*|\d+(\.\d+){3}", text)
     return text if is_plain else json.dumps(text)

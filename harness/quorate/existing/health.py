@@ -34,11 +34,11 @@ class Health:
     def minors(self) -> dict[str, int]:
         """The minor number of the first volume of each DRBD resource that is up."""
         volumes = {name: state.of("device") for name, state in replicas_in(self.drbd).items()}
-        return {name: int(own[0]["minor"]) for name, own in volumes.items() if own}
+        return {name: int(devices[0]["minor"]) for name, devices in volumes.items() if devices}
 
     @property
     def addresses(self) -> dict[int, str]:
-        """Its address on each link of Corosync."""
+        """The node's address on each link of Corosync, by the link's number."""
         return {link.number: link.address for link in self.membership.links if link.address}
 
     def problems(self, *kinds: str) -> list[str]:
@@ -56,30 +56,36 @@ class Health:
 
 
 def ask(shell: Shell, node: Node) -> Health:
-    """Ask a node. It only reads."""
+    """Return what `node` reports about Pacemaker, Corosync and DRBD. It only reads."""
     view, corosync, drbd, boot = shell.run(node, QUERY).stdout.split("\0")
     return Health(node.name, parse_pacemaker(view), parse_membership(corosync), drbd, boot.strip())
 
 
 def degraded(site: Site, nodes: Iterable[Health]) -> list[str]:
     """Return all that is wrong with the running cluster, each thing once."""
-    found = ((*one.problems(), *resources(one, site)) for one in nodes)
-    return [*dict.fromkeys(line for lines in found for line in lines)]
+    problems = []
+    for report in nodes:
+        problems += report.problems()
+        problems += resource_problems(report, site)
+    return list(dict.fromkeys(problems))
 
 
 def unhealed(nodes: Iterable[Health]) -> list[str]:
     """Return the votes, links and replicas that are missing. They return after a fault."""
-    return [line for one in nodes for line in one.problems("votes", "links", "replicas")]
+    return [line for node in nodes for line in node.problems("votes", "links", "replicas")]
 
 
-def resources(report: Health, site: Site) -> Iterator[str]:
-    """Nothing has failed, and all runs. A disabled resource may keep others from running."""
+def resource_problems(report: Health, site: Site) -> Iterator[str]:
+    """Yield each failed action, open fencing and stopped resource in a node's `report`.
+
+    A disabled resource may keep others from running. Then only fence devices must run.
+    """
     view = report.view
     yield from health.failures(view)
     yield from health.fencings(view)
-    running = {one.name.partition(":")[0] for one in view.resources if one.nodes}
-    disabled = any(one.is_stopped for one in site.resources)
+    running = {resource.name.partition(":")[0] for resource in view.resources if resource.nodes}
+    any_is_disabled = any(resource.is_stopped for resource in site.resources)
     for known in site.resources if view.quorate else ():
-        wanted = not known.is_stopped and (known.is_fence_device or not disabled)
+        wanted = not known.is_stopped and (known.is_fence_device or not any_is_disabled)
         if wanted and known.id not in running:
             yield f"{known.id} is stopped"

@@ -33,30 +33,33 @@ OF_OTHERS = re.compile(r"(nft:|tc:|dm|process) (?!.*quorate)")
 
 
 class Inquest(FinalState):
-    """It also looks for the cause of a failure, before the fault is reverted."""
+    """The observer of the final state, which also diagnoses a failure before the revert."""
 
     _target: ExistingCluster
 
     def collect(self) -> None:
-        """See `Observer.collect`."""
+        """Note the causes of a failure of the cluster, and then the final state."""
         if any(failure.blame == "cluster" for failure in self._timeline.of(Failure)):
             faults = self._timeline.of(FaultInjecting)
-            for found in diagnose(self._target, {node for one in faults for node in one.victims}):
-                self._timeline.note(found)
+            victims = {node for fault in faults for node in fault.victims}
+            for diagnosis in diagnose(self._target, victims):
+                self._timeline.note(diagnosis)
         super().collect()
 
 
 def observers_of(target: Target, timeline: Timeline, run: str) -> Iterator[Observer]:
-    """Yield those that the nodes and the inventory allow."""
+    """Yield the observers that the nodes and the inventory of `target` allow."""
     assert isinstance(target, ExistingCluster)
     guests, timings, inventory = target.topology.guests.values(), target.timings, target.inventory
-    probes = partial(Probes, {key_of(name): one for name, one in inventory.services.items()})
+    probes = partial(
+        Probes, {key_of(name): service for name, service in inventory.services.items()}
+    )
     reads = ReadProbe(guests, timeline, patience=timings.patience, reader=probes)
     for client in reads.of.values():
         client.probed = f"its probe at {client.guest.address}"
     yield reads
     yield BootLog(target, timeline, after_s=inventory.revert_after_s)
-    yield Inquest(target, timeline, of_the_cluster)
+    yield Inquest(target, timeline, without_local_state)
     if any(guest.services for guest in guests):
         period = timedelta(milliseconds=timings.write_period_ms)
         yield WriteWorkload(guests, timeline, run=run, period=period)
@@ -66,8 +69,8 @@ def observers_of(target: Target, timeline: Timeline, run: str) -> Iterator[Obser
         yield NodeAgents(target, timeline, SshTransport)
 
 
-def of_the_cluster(state: NodeState) -> NodeState:
-    """Return a node's state without what is its own affair."""
+def without_local_state(state: NodeState) -> NodeState:
+    """Return `state` without the files and traces that may rightly differ between nodes."""
     files = {path: digest for path, digest in state.files.items() if SHARED.fullmatch(path)}
     traces = tuple(trace for trace in state.traces if not OF_OTHERS.match(trace))
     return replace(state, files=files, traces=traces)

@@ -19,7 +19,7 @@ DEADLINE = timedelta(seconds=30)
 
 
 class Presence(NamedTuple):
-    """What a node answers."""
+    """A node's boot id, its active cluster units, and its view of Pacemaker."""
 
     boot: str
     units: tuple[str, ...]
@@ -28,7 +28,7 @@ class Presence(NamedTuple):
 
     @property
     def start(self) -> str:
-        """The command that starts these units again."""
+        """The command that starts the node's active units again."""
         return f"systemctl --no-block start {' '.join(self.units)}"
 
 
@@ -37,7 +37,7 @@ Present = Mapping[str, Presence]
 
 
 def look(shell: Shell, nodes: Iterable[Node]) -> Present:
-    """Ask the nodes."""
+    """Return the presence of each of `nodes` that answers over SSH, by the node's name."""
 
     def ask(node: Node) -> Presence | None:
         try:
@@ -58,5 +58,5 @@ def best_view(present: Present) -> Pacemaker:
 
 
 def lost(before: Present, now: Present) -> list[str]:
-    """Return the nodes that are silent, or have booted since then."""
+    """Return the nodes of `before` that are `now` silent, or have booted in between."""
     return [name for name in before if name not in now or now[name].boot != before[name].boot]

@@ -20,7 +20,7 @@ from quorate.site.secrets import masked
 from quorate.target.shell import Unreachable
 from quorate.waiting import Timeout, wait_for
 
-OF_PLACES = ("promotion", "stays", "stops")
+PLACEMENT_HARMS = ("promotion", "stays", "stops")
 """The kinds of harm that come from scores, the most telling first."""
 REPORTED_S = 15
 """From the start of a monitor until its score or attribute is in the CIB."""
@@ -30,20 +30,25 @@ EVERY = timedelta(seconds=3)
 def forecast(target: ExistingCluster, fault: Allowable) -> Aftermath:
     """Return what would follow a fault. Raises Invalid if nobody can tell."""
     try:
-        return safe.forecast(partial(_ask, target, best_view(target.before).dc), *fault.step)
+        return safe.forecast(
+            partial(_run_for_forecast, target, best_view(target.before).dc), *fault.step
+        )
     except Unanswered as missing:
         raise Invalid(f"no {fault.name}, since its effect is not known: {missing}") from None
 
 
-def ripe_forecast(target: ExistingCluster, fault: Allowable, first: Aftermath) -> Aftermath:
-    """Ask again while a monitor of a clone may yet raise a score, as that of a new replica."""
+def settled_forecast(target: ExistingCluster, fault: Allowable, first: Aftermath) -> Aftermath:
+    """Return the forecast for `fault` once the scores have settled, starting from `first`.
+
+    It asks again while a monitor of a clone may yet raise a score, as that of a new replica.
+    """
     answers, within_s = [first], monitors_s(target)
 
     def ask() -> list[str]:
         answers.append(forecast(target, fault))
-        return [harm.text for harm in harms(target, answers[-1]) if harm.kind in OF_PLACES]
+        return [harm.text for harm in harms(target, answers[-1]) if harm.kind in PLACEMENT_HARMS]
 
-    if within_s and any(harm.kind in OF_PLACES for harm in harms(target, first)):
+    if within_s and any(harm.kind in PLACEMENT_HARMS for harm in harms(target, first)):
         with suppress(Timeout):  # the last answer has the reason
             wait_for(
                 f"the cluster is ready for the {fault.name}",
@@ -58,56 +63,69 @@ def ripe_forecast(target: ExistingCluster, fault: Allowable, first: Aftermath) -
 
 def monitors_s(target: ExistingCluster) -> float:
     """Return the time in which each clone is monitored once; 0 without clones."""
-    clones = (each for each in target.site.resources if each.is_clone and not each.is_stopped)
-    return max(
-        (
-            monitor["interval"].seconds() + each.params["dampen"].seconds()
-            for each in clones
-            for monitor in each.monitors
-        ),
-        default=0,
-    )
+    periods_s = []
+    for resource in target.site.resources:
+        if resource.is_clone and not resource.is_stopped:
+            for monitor in resource.monitors:
+                dampen_s = resource.params["dampen"].seconds()
+                periods_s.append(monitor["interval"].seconds() + dampen_s)
+    return max(periods_s, default=0)
 
 
 def harms(target: ExistingCluster, answer: Aftermath) -> list[Harm]:
-    """Return the harms but those to resources that are no part of the inventory's services.
+    """Return the harms in `answer` that concern the inventory's services, the most telling first.
 
     A restart on the way refuses no fault: it is an outage that the test measures.
     """
     site, guests = target.site, target.topology.guests.values()
-    needed = {each.id for guest in guests for each in tied_to(site, guest.resource)}
+    needed = {part.id for guest in guests for part in tied_to(site, guest.resource)}
     others = site.cib.resources.keys() - needed
-    found = [h for h in answer.harms if not (h.kind in OF_PLACES and h.subject in others)]
-    found = [harm for harm in found if harm.kind != "disturbs"]
-    return sorted(found, key=lambda h: OF_PLACES.index(h.kind) if h.kind in OF_PLACES else -1)
+    relevant = []
+    for harm in answer.harms:
+        concerns_others = harm.kind in PLACEMENT_HARMS and harm.subject in others
+        if harm.kind != "disturbs" and not concerns_others:
+            relevant.append(harm)
+
+    def rank(harm: Harm) -> int:
+        return PLACEMENT_HARMS.index(harm.kind) if harm.kind in PLACEMENT_HARMS else -1
+
+    return sorted(relevant, key=rank)
 
 
 def changes(answer: Aftermath) -> Iterator[str]:
-    """Yield what will differ after the fault."""
+    """Yield a phrase for each resource that moves, and for a fencing, in the forecast `answer`."""
     for name, old in answer.before.items():
         if (new := answer.after.get(name, [])) != old:
             place = f"on {' and '.join(new)}" if new else "nowhere"
-            yield f"{name.replace(':', ' is ') if ':' in name else f'{name} runs'} {place}"
+            subject = name.replace(":", " is ") if ":" in name else f"{name} runs"
+            yield f"{subject} {place}"
     if answer.fenced:
         yield f"{' or '.join(answer.fenced)} is fenced"
 
 
 def why_not(target: ExistingCluster, member: str, resource: str, nodes: Collection[str]) -> str:
-    """Return what keeps a resource from these nodes now; "" if nothing does, or nobody can tell."""
+    """Ask `member` what keeps `resource` from `nodes`; "" if nothing does, or nobody can tell."""
     with suppress(Unanswered):
-        return safe.why_not(partial(_ask, target, member), resource, nodes)
+        return safe.why_not(partial(_run_for_forecast, target, member), resource, nodes)
     return ""
 
 
-def _ask(target: ExistingCluster, member: str | None, command: str, node: str, given: str) -> str:
+def _run_for_forecast(
+    target: ExistingCluster, member: str | None, command: str, node: str, stdin: str
+) -> str:
+    """Run `command` with the input `stdin` on `node`, or else on `member`; return its output.
+
+    Raises Unanswered if the command fails or the node is silent.
+    """
     nodes = target.topology.nodes
-    if (name := node or member or next(iter(nodes))) not in nodes:
+    name = node or member or next(iter(nodes))
+    if name not in nodes:
         raise Unanswered(f"the inventory has no address of {name}")
     try:
-        done = target.shell.run(nodes[name], f"printf %s {shlex.quote(given)} | {{ {command}\n}}")
+        result = target.shell.run(nodes[name], f"printf %s {shlex.quote(stdin)} | {{ {command}\n}}")
     except Unreachable as error:
         raise Unanswered(str(error)) from None
-    if not done.ok:
-        said = done.stderr.strip().rpartition("\n")[2] or f"status {done.code}"
-        raise Unanswered(f"`{command.split()[0]}` has failed on {name} ({masked(said)})")
-    return done.stdout
+    if not result.ok:
+        last_line = result.stderr.strip().rpartition("\n")[2] or f"status {result.code}"
+        raise Unanswered(f"`{command.split()[0]}` has failed on {name} ({masked(last_line)})")
+    return result.stdout

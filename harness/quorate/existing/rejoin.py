@@ -56,13 +56,14 @@ def wait_until_healed(target: ExistingCluster) -> None:
     active_s = lab_time.now_s()
 
     def stuck(_: list[str]) -> str | None:
+        """Return why the wait is hopeless, if nothing has started or resynced for `HEALING_S`."""
         nonlocal active_s
         resyncs = any(succeeds(target, node, RESYNCS) for node in target.topology.data_nodes)
         if resyncs or any(resource.busy for resource in best_view(target.look()).resources):
             active_s = lab_time.now_s()
-        return (
-            "no start or resync is under way" if lab_time.now_s() - active_s > HEALING_S else None
-        )
+        if lab_time.now_s() - active_s > HEALING_S:
+            return "no start or resync is under way"
+        return None
 
     wait_for(
         "votes, links and DRBD are back",
@@ -77,11 +78,15 @@ def wait_until_healed(target: ExistingCluster) -> None:
 
 def strays(target: ExistingCluster, present: Present) -> list[str]:
     """Return the nodes that have booted since the fault, and whose Corosync is alone or failed."""
-    booted = (name for name in lost(target.before, present) if name in present and len(present) > 1)
+    if len(present) <= 1:
+        return []
+    booted = (name for name in lost(target.before, present) if name in present)
     return [name for name in booted if succeeds(target, target.topology.nodes[name], IS_ALONE)]
 
 
 class _Rejoin:
+    """The progress of one `bring_back`: which nodes answer, and what was done for them."""
+
     def __init__(self, target: ExistingCluster) -> None:
         self._target = target
         self._present: Present = {}
@@ -92,12 +97,13 @@ class _Rejoin:
 
     @property
     def unchanged_s(self) -> float:
+        """The seconds since the list of what is missing last changed."""
         return lab_time.now_s() - self._changed_s
 
     def advance(self) -> list[str]:
-        """Take the next step, and return what is missing."""
+        """Switch silent nodes on or start their units, as is due, and return what is missing."""
         self._present = self._target.look()
-        if (missing := [*self._lacks()]) != self._missing:
+        if (missing := [*self._unmet_conditions()]) != self._missing:
             self._missing, self._changed_s = missing, lab_time.now_s()
         if self._is_fencing and self.unchanged_s < YIELD_S:
             return missing
@@ -110,6 +116,7 @@ class _Rejoin:
         return missing
 
     def impossible(self, missing: list[str]) -> str | None:
+        """Return why what is `missing` will not come by itself, or None while it still may."""
         if not self._present:
             return NO_NODE
         alone_s = ALONE_S + self._target.topology.timers.membership_s
@@ -122,19 +129,27 @@ class _Rejoin:
 
     @property
     def _all_answer(self) -> bool:
+        """Whether each node answered at the last look."""
         return self._present.keys() == self._target.before.keys()
 
     @property
     def _is_fencing(self) -> bool:
+        """Whether a fencing was pending at the last look."""
         return any(fencing.status == "pending" for fencing in best_view(self._present).fencings)
 
     def _stopped_units(self, name: str) -> list[str]:
+        """Return the units that ran on node `name` before the fault, and do not run now."""
         running = self._present[name].units
         return [unit for unit in self._target.before[name].units if unit not in running]
 
-    def _lacks(self) -> Iterator[str]:
+    def _unmet_conditions(self) -> Iterator[str]:
+        """Yield the next thing that is awaited of each node that is not back: "n1 is online"."""
         members = best_view(self._present).members
-        pending = {f.target for f in best_view(self._present).fencings if f.status == "pending"}
+        pending = {
+            fencing.target
+            for fencing in best_view(self._present).fencings
+            if fencing.status == "pending"
+        }
         for name in self._target.before:
             if name not in self._present:
                 yield f"{name} answers over SSH"
@@ -144,6 +159,7 @@ class _Rejoin:
                 yield f"{name} is online"
 
     def _start_units(self) -> None:
+        """Start the stopped cluster units on each node, once for each of its boots."""
         target = self._target
         for name, now in self._present.items():
             is_due = self._stopped_units(name) and (name, now.boot) not in self._started

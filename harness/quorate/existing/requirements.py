@@ -14,17 +14,20 @@ PACEMAKER = (2, 0, 4)
 
 
 def check(shell: Shell, nodes: Iterable[Node]) -> dict[str, str]:
-    """Return why a fault cannot be tested, by its name in an inventory.
+    """Return each fault that `nodes` lack a program for, by its inventory name, with the reason.
 
     Raises:
         LabError: a node does not answer, or its Pacemaker is too old to be read.
     """
     answers = shell.each(nodes, lambda node: shell.run(node, QUERY).stdout)
-    return {fault: why for pair in answers.items() for fault, why in lacks(*pair).items()}
+    reasons: dict[str, str] = {}
+    for node, answer in answers.items():
+        reasons |= lacks(node, answer)
+    return reasons
 
 
 def lacks(node: str, answer: str) -> dict[str, str]:
-    """Return what `check` does, for one node's answer."""
+    """Return the faults that `node` cannot take, with the reason, from its `answer` to `QUERY`."""
     pacemaker = re.search(r"^Pacemaker (\d+)\.(\d+)\.(\d+)", answer, re.MULTILINE)
     if pacemaker and tuple(map(int, pacemaker.groups())) < PACEMAKER:
         needed = ".".join(map(str, PACEMAKER))

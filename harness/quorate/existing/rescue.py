@@ -20,7 +20,10 @@ from quorate.waiting import wait_until
 
 def failbacks(target: ExistingCluster, diagnosed: Collection[Diagnosed]) -> Iterator[Move]:
     """Yield a harmless move for each silent service that has left its node. Ask anew after each."""
-    nodes, dead = target.topology.nodes, {(one.subject, one.node) for one in diagnosed}
+    nodes, dead = (
+        target.topology.nodes,
+        {(diagnosis.subject, diagnosis.node) for diagnosis in diagnosed},
+    )
     for guest in target.topology.guests.values():
         if _answers(target, guest):
             continue
@@ -37,7 +40,7 @@ def failbacks(target: ExistingCluster, diagnosed: Collection[Diagnosed]) -> Iter
 
 
 def answers_soon(target: ExistingCluster, guest: Guest) -> bool:
-    """Wait for a service that may just have been started."""
+    """Return whether `guest` answers within the time that the inventory gives a restart."""
     within = timedelta(seconds=target.inventory.restart_s)
     with suppress(ClusterError):
         wait_until(f"{guest} answers", lambda: _answers(target, guest), within=within)
@@ -46,11 +49,15 @@ def answers_soon(target: ExistingCluster, guest: Guest) -> bool:
 
 
 def _answers(target: ExistingCluster, guest: Guest) -> bool:
+    """Return whether the probe of `guest` succeeds now."""
     services = target.inventory.services.items()
-    return not probes.problems({name: one for name, one in services if key_of(name) == guest.name})
+    return not probes.problems(
+        {name: service for name, service in services if key_of(name) == guest.name}
+    )
 
 
 def _is_harmless(target: ExistingCluster, move: Move) -> bool:
+    """Return whether `move` can be made, and the forecast finds no harm in it."""
     with suppress(Invalid):  # the end of the run then prints the commands
         harms = question.forecast(target, move).harms
         return not harms and succeeds(target, move.destination, move.commands(target).ready)

@@ -1,4 +1,4 @@
-"""The parts of `restore.sh` that ask the cluster: the guard of a move, and the last word."""
+"""The parts of `restore.sh` that ask the cluster: the guard of a move, and the final comparison."""
 
 import shlex
 from collections.abc import Iterator, Sequence
@@ -34,28 +34,30 @@ status=$?; rm -f "$file"; exit $status"""
 """Tries commands on a copy of the CIB. It succeeds if a resource then runs on a node."""
 
 
-def sums(target: ExistingCluster) -> str:
-    """Return the line of `SUMS` from any node, or ""."""
+def state_checksums(target: ExistingCluster) -> str:
+    """Return the checksums of the cluster's state, as `SUMS` prints them; "" if no node answers."""
     for node in target.topology.nodes.values():
         with suppress(ShellError):  # another node may tell
             return target.shell.check(node, SUMS).strip()
     return ""
 
 
-def last_word(target: ExistingCluster, nodes: Sequence[str], found: str) -> Iterator[str]:
-    """Yield the lines that say whether the cluster is as found. If not, the script fails."""
-    asked = " || ".join(target.shell.typed(node, f"{JOINED}\n{SUMS}") for node in nodes)
+def final_comparison(
+    target: ExistingCluster, nodes: Sequence[str], checksums: str
+) -> Iterator[str]:
+    """Yield the script's lines that compare the cluster with `checksums`, and fail if unequal."""
+    query = " || ".join(target.shell.typed(node, f"{JOINED}\n{SUMS}") for node in nodes)
     yield "echo 'Waiting for Pacemaker, to compare the cluster with what the run found.'"
-    yield f"case $({asked}) in"
-    if found:
-        yield f"*{shlex.quote(found)}) echo '{AS_FOUND}, as Pacemaker sees it.' ;;"
+    yield f"case $({query}) in"
+    if checksums:
+        yield f"*{shlex.quote(checksums)}) echo '{AS_FOUND}, as Pacemaker sees it.' ;;"
         elsewhere = f"{AS_FOUND}, but for where services run."
-        yield f"*{shlex.quote(found.partition('/')[0])}*) echo '{elsewhere}' ;;"
+        yield f"*{shlex.quote(checksums.partition('/')[0])}*) echo '{elsewhere}' ;;"
     yield f"*) echo '{NOT_AS_FOUND}; see `crm_mon -1rf` on a node.'; exit 1 ;;"
     yield "esac"
 
 
-def would_run(name: str, node: str, commands: Sequence[str]) -> str:
-    """Return a command that asks the scheduler whether some commands bring a resource to a node."""
+def placement_test(name: str, node: str, commands: Sequence[str]) -> str:
+    """Return a shell command that succeeds if `commands` would bring resource `name` to `node`."""
     words = {"name": shlex.quote(name), "node": shlex.quote(node)}
     return WOULD_RUN.format(commands="; ".join(commands), **words)

@@ -11,10 +11,10 @@ from quorate.plan.elements import Guest, Node
 from quorate.record.timeline import Timeline
 
 
-def aimed(
+def fault_aimed_at(
     name: str, target: ExistingCluster, guest: Guest, link: int = 0, unvisited: Sequence[str] = ()
 ) -> faults.Allowable:
-    """Return a fault for the node that runs the guest now. A move prefers an `unvisited` node."""
+    """Return the fault `name` for the node that runs `guest`. A move prefers `unvisited` nodes."""
     host = Cluster(target, Timeline()).host_of(guest)
     match name:
         case "move":
@@ -36,11 +36,14 @@ def aimed(
 
 
 def cut(target: ExistingCluster, host: Node, link: int) -> faults.CutLink:
-    """Return the cut of a link, with the addresses in use: corosync.conf may have names."""
+    """Return the fault that cuts `host` off on `link`, with the addresses that are in use.
+
+    corosync.conf may have only names.
+    """
     others = [node for node in target.topology.nodes.values() if node != host]
     links = [target.health[node.name].addresses for node in others]
-    if not all(link in of for of in links):
+    if not all(link in by_link for by_link in links):
         raise Unsupported(f"not all nodes have an address on link {link}")
     may_lose = (host, *others) if len(others) == 1 else (host,)
-    addresses = tuple(ip_address(of[link]) for of in links)
+    addresses = tuple(ip_address(by_link[link]) for by_link in links)
     return faults.CutLink(host, link, addresses, parted=() if len(links[0]) > 1 else may_lose)

@@ -37,14 +37,14 @@ class AsFound:
     is_unchanged = False
 
     def begin_test(self) -> None:
-        """The guard has checked the cluster."""
+        """Do nothing before a test: the guard has checked the cluster."""
 
     def distrust(self, why: str) -> None:
-        """See `Baseline.distrust`."""
+        """Remember `why` the cluster is broken, so that later tests do not wait for it."""
         self.broken = why
 
     def freeze(self, name: str) -> None:
-        """See `Baseline.freeze`."""
+        """Raise LabError: an existing cluster cannot be saved under `name`."""
         raise LabError(f"{name}: an existing cluster cannot be saved")
 
 
@@ -85,43 +85,43 @@ class ExistingCluster:
         self.health = self.shell.each(nodes, lambda node: health.ask(self.shell, node))
         self.before = self.look()
         """The nodes as they were before the fault."""
-        views = (one.view for one in self.health.values())
-        self.earlier_fencings = frozenset(one for view in views for one in view.fencings)
+        views = (report.view for report in self.health.values())
+        self.earlier_fencings = frozenset(event for view in views for event in view.fencings)
 
     @property
     def topology(self) -> Topology:
-        """See `Target.topology`."""
+        """The nodes, services and volumes, as read from the cluster."""
         return self.plan.topology
 
     @property
     def timings(self) -> Timings:
-        """See `Target.timings`."""
+        """The plan's timings, with the longer waits that real servers need."""
         timings = self.plan.timings_with(self.accel)
         if self.accel is Acceleration.TCG:
             return timings
-        stop_s = max((one.timeout_s("stop") for one in self.site.resources), default=0)
-        own = {"write_period_ms": WRITE_PERIOD_MS, "quorum_stop_s": round(stop_s)}
-        return timings.model_copy(update=PATIENCE | own)
+        stop_s = max((resource.timeout_s("stop") for resource in self.site.resources), default=0)
+        overrides = {"write_period_ms": WRITE_PERIOD_MS, "quorum_stop_s": round(stop_s)}
+        return timings.model_copy(update=PATIENCE | overrides)
 
     @property
     def power(self) -> FencePower:
-        """See `Target.power`."""
+        """The nodes' power, switched by the cluster's own fence devices."""
         return FencePower(self.site, self.shell, self.topology.nodes, self.may_cut)
 
     @property
     def baseline(self) -> AsFound:
-        """See `Target.baseline`."""
+        """The stand-in for a checkpoint, which restores nothing."""
         return self._baseline
 
     @property
     def links(self) -> NoReturn:
-        """See `Target.links`."""
-        raise _lacking(Capability.LINKS)
+        """Raise Unsupported: only a lab can switch its links."""
+        raise _missing_capability_error(Capability.LINKS)
 
     @property
     def host(self) -> NoReturn:
-        """See `Target.host`."""
-        raise _lacking(Capability.HOST)
+        """Raise Unsupported: only a lab has a host that can be controlled."""
+        raise _missing_capability_error(Capability.HOST)
 
     @property
     def link_ids(self) -> list[int]:
@@ -131,14 +131,24 @@ class ExistingCluster:
     @property
     def failing_over(self) -> list[Resource]:
         """The resources that run on one node, but for fence devices."""
-        return [each for each in self.site.resources if not (each.is_clone or each.is_fence_device)]
+        return [
+            resource
+            for resource in self.site.resources
+            if not (resource.is_clone or resource.is_fence_device)
+        ]
 
     def places(self, view: Pacemaker) -> dict[str, str]:
-        """Return the node of each group or lone resource of which all runs."""
-        hosts = {each.name: each.nodes for each in view.resources if not each.failed}
-        wanted = [each for each in self.failing_over if not each.is_stopped]
-        down = {top_of(each) for each in wanted if not hosts.get(each.id)}
-        return {top_of(each): hosts[each.id][0] for each in wanted if top_of(each) not in down}
+        """Return the node of each group or lone resource that runs completely in `view`."""
+        hosts = {
+            resource.name: resource.nodes for resource in view.resources if not resource.failed
+        }
+        wanted = [resource for resource in self.failing_over if not resource.is_stopped]
+        down = {top_of(resource) for resource in wanted if not hosts.get(resource.id)}
+        return {
+            top_of(resource): hosts[resource.id][0]
+            for resource in wanted
+            if top_of(resource) not in down
+        }
 
     def look(self) -> presence.Present:
         """Return the nodes that answer now."""
@@ -147,31 +157,31 @@ class ExistingCluster:
         return present
 
     def give_up(self, why: str, answering: Collection[str]) -> str:
-        """Say why a test ends, and return that. Its evidence then waits for no silent node."""
+        """Print and return `why` a test ends, and give up the nodes that are not `answering`."""
         self._given_up = self.before.keys() - {*answering}
         reporter.say(why)
         return why
 
     def is_off(self, node: Node) -> bool:
-        """See `Target.is_off`."""
+        """Return whether `node` was given up, and has not answered since."""
         return node.name in self._given_up
 
     def redact(self, text: bytes) -> bytes:
-        """See `Target.redact`. It masks what `quorate collect --since` does."""
+        """Return `text` with the nodes' secrets masked, as `quorate collect --since` does."""
         return outgoing.output(text.decode(errors="replace"), *self._secrets.values()).encode()
 
     def run_later(self, command: Sequence[str], *, after: timedelta) -> Job:
-        """See `Target.run_later`."""
+        """Raise Unsupported: no job of Quorate's may outlive a run on an existing cluster."""
         del after
         raise Unsupported(f"`quorate {command[0]}` cannot run later for a cluster of your own")
 
     def unhealed(self) -> list[str]:
         """Return the votes, links and replicas that are missing now."""
         try:
-            found = self.shell.each(self._logins, lambda node: health.ask(self.shell, node))
+            reports = self.shell.each(self._logins, lambda node: health.ask(self.shell, node))
         except Unreachable as error:
             return [str(error)]
-        return health.unhealed(found.values())
+        return health.unhealed(reports.values())
 
 
 def top_of(resource: Resource) -> str:
@@ -179,5 +189,6 @@ def top_of(resource: Resource) -> str:
     return resource.parents[0].get("id", "") if resource.parents else resource.id
 
 
-def _lacking(capability: Capability) -> Unsupported:
+def _missing_capability_error(capability: Capability) -> Unsupported:
+    """Return the error for a test that needs `capability`, which only a lab has."""
     return Unsupported(f"this needs {capability}; your own cluster offers only SSH and fencing")

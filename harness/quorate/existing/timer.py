@@ -34,7 +34,10 @@ CANCEL = f"rm -f {{folder}}/armed; {RESET}"
 
 
 class NodeTimer:
-    """It runs as a transient service, so that it does not end with the SSH session."""
+    """A timer on one node that runs `revert` after `after_s` without a reset from Quorate.
+
+    It runs as a transient service, so that it does not end with the SSH session.
+    """
 
     def __init__(self, shell: Shell, node: Node, revert: str, *, after_s: float) -> None:
         self._shell, self._node = shell, node
@@ -51,7 +54,7 @@ class NodeTimer:
         threading.Thread(target=self._keep_resetting, name="timer", daemon=True).start()
 
     def release(self) -> None:
-        """Let the timer run out."""
+        """Stop resetting the timer, so that it runs out and reverts the fault."""
         self._end.set()
 
     def cancel(self) -> None:
@@ -60,16 +63,18 @@ class NodeTimer:
         self._send(CANCEL)
 
     def _keep_resetting(self) -> None:
+        """Reset the timer four times in each of its periods, until it is released."""
         while not self._end.wait(lab_time.machine_s(self._period)):
             self._send(RESET)
 
     def _send(self, command: str) -> None:
+        """Run the template `command` for this timer on its node. A silent node is ignored."""
         with suppress(Unreachable):  # the timer then runs out, and a revert is safe to repeat
             self._shell.run(self._node, command.format(folder=self._folder))
 
 
 class NodeTimers:
-    """One on each node that can revert a fault, because a timer ends with a fencing of its node."""
+    """One timer on each node that can revert a fault, since a fencing ends a node's timer."""
 
     def __init__(self, shell: Shell, nodes: list[Node], revert: str, *, after_s: float) -> None:
         self._timers = [NodeTimer(shell, node, revert, after_s=after_s) for node in nodes]
@@ -77,17 +82,17 @@ class NodeTimers:
         self.is_cancelled = False
 
     def arm(self) -> None:
-        """See `NodeTimer.arm`."""
+        """Start each timer. Raises ShellError unless all run."""
         for timer in self._timers:
             timer.arm()
 
     def release(self) -> None:
-        """See `NodeTimer.release`."""
+        """Stop resetting the timers, so that they run out and revert the fault."""
         for timer in self._timers:
             timer.release()
 
     def cancel(self) -> None:
-        """See `NodeTimer.cancel`."""
+        """End the timers, because the fault was reverted."""
         self.is_cancelled = True
         for timer in self._timers:
             timer.cancel()

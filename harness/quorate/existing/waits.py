@@ -8,7 +8,7 @@ from quorate.cluster.condition import Condition
 from quorate.cluster.outlook import QUIET_S, Hopeless, Outlook
 from quorate.cluster.status import ClusterStatus
 from quorate.errors import ClusterError
-from quorate.existing.diagnosis import walled_off
+from quorate.existing.diagnosis import firewall_hiding_a_service
 from quorate.existing.target import ExistingCluster
 from quorate.record.events import OutageObjective
 
@@ -23,7 +23,11 @@ class WatchedCluster(Cluster):
     def wait_until_answered(self, client: Client) -> None:
         """Wait until a service answers. After its start, it may boot for as long as its limit."""
         since_s, name = lab_time.now_s(), client.guest.name
-        limits_s = (o.longest_s for o in self.timeline.of(OutageObjective) if o.guest == name)
+        limits_s = (
+            objective.longest_s
+            for objective in self.timeline.of(OutageObjective)
+            if objective.guest == name
+        )
         within = timedelta(seconds=max(limits_s, default=0) + QUIET_S)
         sentence = f"{name} answers {client.probed}"
         answers = Condition(
@@ -33,7 +37,7 @@ class WatchedCluster(Cluster):
         client.wait_until_answered(within=within)
 
     def wait_for_pacemaker(self, *, within: timedelta) -> None:
-        """See `Cluster.wait_for_pacemaker`."""
+        """Wait until Pacemaker has nothing left to do, for at most `within`."""
         done = Condition(
             "Pacemaker has nothing left to do",
             lambda _: self.succeeds(self.some_member(), IS_DONE, may_be_down=True),
@@ -41,18 +45,22 @@ class WatchedCluster(Cluster):
         self.wait_until(done, within=within)
 
     def _hopeless(self, condition: Condition, end_s: float) -> Hopeless:
+        """Return a function that says why `condition` cannot come true by `end_s`, if it cannot."""
         outlook = Outlook(self.target, self.timeline, condition, end_s=end_s, urgent=True)
         firewall_s = lab_time.now_s() + 2 * QUIET_S
 
         def why(status: ClusterStatus) -> str | None:
             reason = outlook.impossible(status)
             if condition.of_clients and not reason and lab_time.now_s() > firewall_s:
-                return walled_off(self.target, status.view)
-            return self._give_up(reason, status) if reason and outlook.stands_still else reason
+                return firewall_hiding_a_service(self.target, status.view)
+            if reason and outlook.stands_still:
+                return self._give_up(reason, status)
+            return reason
 
         return why
 
     def _give_up(self, reason: str, status: ClusterStatus) -> str:
+        """Stop waiting for the silent nodes, and return `reason`. Raise ClusterError if all are."""
         if status.reachable:
             return self.target.give_up(reason, status.reachable)
         places = " and ".join(map(self.target.power.located, self.topology.nodes))

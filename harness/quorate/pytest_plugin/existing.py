@@ -13,7 +13,7 @@ from quorate.existing.coverage import WHOLE
 from quorate.existing.faults import Allowable, Fence
 from quorate.existing.guard import Guard
 from quorate.existing.observers import observers_of
-from quorate.existing.scenarios import aimed, cut
+from quorate.existing.scenarios import cut, fault_aimed_at
 from quorate.existing.target import ExistingCluster
 from quorate.existing.waits import WatchedCluster
 from quorate.faults.inject import Injector
@@ -196,7 +196,7 @@ def allowed_fault(
         if name == Fence.ALLOWED_AS:
             return Fence(given["node"])
         unvisited = fault_guard.coverage.unvisited(guest)
-        return aimed(name, own_cluster, guest, given.get("link", 0), unvisited)
+        return fault_aimed_at(name, own_cluster, guest, given.get("link", 0), unvisited)
 
     fault_guard.require_harmless(fault := aim())
     for line in fault_guard.describe(fault) if _is_dry(request.config) else ():

@@ -6,8 +6,8 @@ import pytest
 from quorate.cluster.node_state import NodeState
 from quorate.errors import InputError
 from quorate.existing import faults
-from quorate.existing.observers import of_the_cluster
-from quorate.existing.scenarios import aimed
+from quorate.existing.observers import without_local_state
+from quorate.existing.scenarios import fault_aimed_at
 from quorate.judge.verdict import judge
 from quorate.plan.settings import Timings
 from quorate.record.rules.catalogue import sentence
@@ -47,7 +47,7 @@ def test_a_group_moves_as_a_whole_and_a_clone_is_refused(connect, nodes, allowin
     group = r'<group id="g.web">\g<0></group>'
     rewrite(nodes, "collected", r'<primitive id="web".*?</primitive>', group)
     target = connect(services={"g.web": probe})
-    commands = aimed("move", target, target.topology.guests["g_web"]).commands(target)
+    commands = fault_aimed_at("move", target, target.topology.guests["g_web"]).commands(target)
     assert commands.inject == "crm_resource --resource g.web --move --node bravo"
     assert commands.revert == "crm_resource --resource g.web --clear"
     with pytest.raises(InputError, match="a clone does not fail over"):
@@ -73,5 +73,5 @@ def test_a_nodes_own_files_and_rules_are_no_findings():
     files = ("/etc/drbd.d/r0.res", "/etc/drbd.d/r0.res.bak", "/etc/libvirt/libvirtd.conf")
     ours = (f"nft: table {faults.TABLE} {{", "fail-count-web on alpha: 1", "file /core")
     others = ('nft: iifname "vnet3" accept', "dm vg-pool: thin-pool", "tc: htb 1: dev vnet3")
-    found = of_the_cluster(NodeState({}, dict.fromkeys(files, ""), ours + others))
+    found = without_local_state(NodeState({}, dict.fromkeys(files, ""), ours + others))
     assert ([*found.files], found.traces) == ([files[0]], ours)

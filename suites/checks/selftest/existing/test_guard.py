@@ -9,7 +9,7 @@ from quorate.errors import ClusterError, InputError, LabError, Unsupported
 from quorate.existing import faults, health
 from quorate.existing.guard import Guard, Refused
 from quorate.existing.requirements import lacks
-from quorate.existing.scenarios import aimed
+from quorate.existing.scenarios import fault_aimed_at
 from quorate.faults.inject import Injector
 from quorate.faults.operations import Standby
 from quorate.faults.power import PowerOff
@@ -43,7 +43,7 @@ def rewrite(nodes, file, pattern, new):
 
 
 def fault_of(name, target):
-    return aimed(name, target, target.topology.guests["web"])
+    return fault_aimed_at(name, target, target.topology.guests["web"])
 
 
 def test_the_topology_is_the_clusters_and_only_named_stores_are_written(connect, allowing):
