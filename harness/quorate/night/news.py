@@ -8,7 +8,7 @@ from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.context import NO_CONTEXT, NightContext
 from quorate.night.history import History
 from quorate.night.stored import read_run
-from quorate.report.verdicts import told
+from quorate.report.verdicts import format_finding
 from quorate.runs.confirmation import how_often
 from quorate.runs.repeats import REPEAT
 from quorate.runs.statement import read_statement
@@ -91,7 +91,7 @@ def _short_reason(folder: Path, judged: Judgement) -> str:
     if statement := read_statement(folder):
         whole = statement.what
     else:
-        whole = told(judged, judged.reasons[0]) if judged.reasons else ""
+        whole = format_finding(judged, judged.reasons[0]) if judged.reasons else ""
     first_sentence = whole.partition(". ")[0].rstrip(".")
     return textwrap.shorten(first_sentence, REASON, placeholder=" …")
 

@@ -18,7 +18,7 @@ from quorate.report.manual import Section, about_test
 from quorate.report.recorded import SUMMARY, Recorded, summary_of
 from quorate.report.remedies import remedy_of
 from quorate.report.sentences import losses
-from quorate.report.verdicts import services, told
+from quorate.report.verdicts import format_finding, services
 from quorate.runs import test_file
 from quorate.runs.confirmation import how_often
 from quorate.runs.results import Result
@@ -107,7 +107,7 @@ class Entry:
 
     def sentence_of(self, finding: Finding) -> str:
         """Return the sentence of a `finding` of this result."""
-        return told(self.judged, finding)
+        return format_finding(self.judged, finding)
 
     @property
     def remedy(self) -> str:

@@ -22,7 +22,7 @@ from quorate.judge.recovery import Recovery, Step
 from quorate.record.finding import Finding
 from quorate.record.timeline import Damaged, Record, read
 from quorate.report.limits import missed_limit_sentence
-from quorate.report.verdicts import explanation, told
+from quorate.report.verdicts import explanation, format_finding
 from quorate.runs.statement import Statement, read_statement
 from quorate.runs.store import CORRECTED, TIMELINE
 from quorate.site.forecast.what_if import Scheduler
@@ -132,7 +132,7 @@ def _cause_sentence(judged: Judgement, diagnosis: Diagnosis) -> str:
         return f"{known.why} ({known.name})."
     if chain:
         return chain.sentence
-    return f"{told(judged, noted).rstrip('.')}." if noted else ""
+    return f"{format_finding(judged, noted).rstrip('.')}." if noted else ""
 
 
 def _fix(diagnosis: Diagnosis) -> str:
@@ -164,7 +164,7 @@ def _promise_sentence(judged: Judgement, finding: Finding, unmet: Unmet | None) 
         if unmet.waited_s is None:
             return f"This did not hold: {missing}."
         return f"This did not happen within {unmet.waited_s:.0f} s: {missing}."
-    text = STORED_SNAPSHOT.split(told(judged, finding))[0]
+    text = STORED_SNAPSHOT.split(format_finding(judged, finding))[0]
     invariant = finding.rule.partition(".")[0]
     if text.startswith(f"{invariant}: "):  # the number goes behind the sentence
         text = f"{text.removeprefix(f'{invariant}: ')} ({invariant})"

@@ -111,10 +111,12 @@ def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
     for title, all_findings in grounds.items():
         findings = _distinct_findings(judged, all_findings)
         shown = [*_first_of_each_rule(findings, most)] if most else findings
-        yield from (f"{title}: {told(judged, finding)}" for finding in shown)
+        yield from (f"{title}: {format_finding(judged, finding)}" for finding in shown)
         if more := len(findings) - len(shown):
             yield f"{title}: {more} more like these, listed with the test"
-    yield from (f"{breach.verdict}: {told(judged, breach.finding)}" for breach in judged.tolerated)
+    yield from (
+        f"{breach.verdict}: {format_finding(judged, breach.finding)}" for breach in judged.tolerated
+    )
     yield from dict.fromkeys(
         explanation(breach) for breach in judged.breaches if breach.why or breach.risk
     )
@@ -123,14 +125,14 @@ def reasons(judged: Judgement, most: int | None = None) -> Iterator[str]:
     yield from (f"not tested: {sentence(finding)}" for finding in judged.untested)
 
 
-def told(judged: Judgement, finding: Finding) -> str:
+def format_finding(judged: Judgement, finding: Finding) -> str:
     """Return the sentence of a finding, with its moments in seconds since the first fault."""
     return sentence(from_fault(judged, finding))
 
 
 def first_reason(judged: Judgement) -> str:
     """Return the sentence of the decisive reason for a verdict, or "" if it has none."""
-    return told(judged, judged.reasons[0]) if judged.reasons else ""
+    return format_finding(judged, judged.reasons[0]) if judged.reasons else ""
 
 
 def _distinct_findings(judged: Judgement, findings: Iterable[Finding]) -> list[Finding]:
@@ -138,7 +140,9 @@ def _distinct_findings(judged: Judgement, findings: Iterable[Finding]) -> list[F
     alike: dict[str, list[Finding]] = {}
     for finding in findings:
         key = (
-            f"{finding.rule} {finding.subject}" if finding.is_of("load") else told(judged, finding)
+            f"{finding.rule} {finding.subject}"
+            if finding.is_of("load")
+            else format_finding(judged, finding)
         )
         alike.setdefault(key, []).append(finding)
     return [max(group, key=lambda repeat: repeat.value or 0) for group in alike.values()]
@@ -155,7 +159,7 @@ def _first_of_each_rule(findings: Sequence[Finding], most: int) -> Iterator[Find
 def why(judged: Judgement) -> str:
     """Return each reason for a verdict once, in one line, the decisive ones first."""
     return "; ".join(
-        told(judged, finding) for finding in _distinct_findings(judged, judged.reasons)
+        format_finding(judged, finding) for finding in _distinct_findings(judged, judged.reasons)
     )
 
 
