@@ -36,13 +36,24 @@ def text(
     yield from _findings(checked, "The next release", ("upgrade",))
     if difference and (lines := [*words.old_findings(difference)]):
         yield from ("", "Old findings", *wrapped(lines, 2))
-    if line := "" if difference else words.about_fixes(checked):
-        yield from ("", "Fixes", *wrapped([line], 2))
+    if not difference:
+        yield from _fixes(checked)
     if lines := words.accepted(checked):
         yield from ("", "Accepted risks", *wrapped(lines, 2))
     if not difference:
         yield from _cluster(checked)
     yield from ("", "Not checked", *wrapped(checked.unchecked, 2), "")
+
+
+def _fixes(checked: Checked) -> Iterator[str]:
+    """Yield the section that announces what `--fixes` writes, if that is anything."""
+    counts, precautions = words.about_fixes(checked), words.about_precautions(checked)
+    if counts or precautions:
+        yield from ("", "Fixes")
+    if counts:
+        yield from wrapped([counts], 2)
+    yield from wrapped(precautions[:1], 2)
+    yield from wrapped(precautions[1:], 4)
 
 
 def _cluster(checked: Checked) -> Iterator[str]:

@@ -8,6 +8,7 @@ from quorate.site.check.check import BrokenRule, Checked
 from quorate.site.check.compare import Difference, Worse
 from quorate.site.coverage.not_in_files import assumed
 from quorate.site.fencing import levels as fencing
+from quorate.site.fixes.catalogue import precautions
 from quorate.site.fixes.withheld import why_withheld
 from quorate.site.forecast import held_down
 from quorate.site.forecast.forecast import Forecast
@@ -15,6 +16,7 @@ from quorate.site.forecast.simulation import State
 from quorate.site.forecast.transition import Action
 from quorate.site.pacemaker import storage_dependencies
 from quorate.site.pacemaker.node_attributes import has_state
+from quorate.site.rules.catalogue import RULES
 from quorate.site.rules.fence_devices import fence_device_shares_power
 from quorate.site.secrets import device
 from quorate.site.site import Site
@@ -393,3 +395,19 @@ def about_fixes(checked: Checked) -> str:
         what = f"{plain} of these findings"
     written = "an edited copy, a diff, and steps with their undo"
     return f"`--fixes NEW` fixes {what}. It writes {written}."
+
+
+def about_precautions(checked: Checked) -> list[str]:
+    """Return the mistakes that no file rules out, and for which `--choose all` writes a fix too."""
+    site, has_finding = checked.site, {finding.rule.name for finding in checked.findings}
+    lines = [
+        f"{RULES[fix.rule].title} [{fix.rule}]"
+        for fix in precautions(site)
+        if fix.edits and fix.rule not in has_finding and not why_withheld(site, fix.edits)
+    ]
+    if checked.not_read or not lines:
+        return []
+    return [
+        "No file shows whether the nodes have these mistakes. `--choose all` fixes them:",
+        *lines,
+    ]

@@ -188,3 +188,7 @@ def unseen_settings(site: Site) -> Iterator[tuple[str, Hit]]:
         if nodes := nodes_by_rule.get(setting.rule):
             edits = partial(EDITS_OF_SETTINGS[name], site, tuple(nodes))
             yield setting.rule, Hit(Place(site.files.name), ", ".join(nodes), edits=edits)
+    if nodes := nodes_by_rule.get(fenced_node_returns_early.name):  # it asks for a start delay too
+        edits = partial(rare_faults.wait_for_fencing, site, nodes)
+        hit = Hit(Place(site.files.name), ", ".join(nodes), edits=edits)
+        yield rare_faults.fencing_confirmed_late.name, hit

@@ -17,7 +17,7 @@ from quorate.site.site import Site
 from suites.checks.selftest.fixes.drawn import Cluster, settle
 from suites.checks.selftest.fixes.node import Node
 from suites.checks.selftest.site.collected import visits
-from suites.checks.selftest.site.example import edited
+from suites.checks.selftest.site.example import EXAMPLE, edited
 
 pytestmark = pytest.mark.programs
 SBD = ("QDEVICE", "WATCHDOG", "sbd | =35 | =5", "crm.txt | timeout=70 | timeout=10")
@@ -142,3 +142,11 @@ def test_a_stopped_bmc_is_started_and_its_shared_power_is_named(quorate):
     out = words(quorate("check", "cluster", "--fixes=new", "--choose=fence-device-stopped"))
     assert "fence-device-stopped" in written_rules()
     assert re.search(r"bring this finding to light: [^[]*\[fence-device-shares-power\]", out)
+
+
+def test_check_names_the_rule_of_each_fix_that_it_would_write(quorate, tmp_path):
+    announced = quorate("check", EXAMPLE).out
+    quorate("check", EXAMPLE, "--fixes", tmp_path / "new", "--choose", "all")
+    rules = [fix.rule for fix in folder.read(tmp_path / "new").fixes]
+    assert "cpu-weight-missing" in rules
+    assert [rule for rule in rules if f"[{rule}]" not in announced] == []
