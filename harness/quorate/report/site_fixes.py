@@ -107,7 +107,7 @@ def _sections(fixed: Fixed, steps: Sequence[Step]) -> list[tuple[str, list[str]]
     sections = {
         "Fixed": [
             *_lines_by_title(fixed.fixes),
-            *_uncovered(fixed),
+            *_uncovered_findings(fixed),
             *_fixed_on_the_way(fixed, left),
         ],
         "Also set, since the files do not show it": _lines_by_title(fixed.fixes, are_shown=False),
@@ -121,7 +121,7 @@ def _sections(fixed: Fixed, steps: Sequence[Step]) -> list[tuple[str, list[str]]
     return [(title, lines) for title, lines in sections.items() if lines]
 
 
-def _uncovered(fixed: Fixed) -> Iterator[str]:
+def _uncovered_findings(fixed: Fixed) -> Iterator[str]:
     """Yield each finding that `check` could not show yet, whether it is fixed or left."""
     announced = {finding.rule.name for finding in fixed.before.findings}
     fixed_rules = [fix.rule for fix in fixed.fixes if not fix.price.endswith(UNKNOWN)]

@@ -50,12 +50,12 @@ class Edit:
 
     @property
     def is_for_sbd(self) -> bool:
-        """Whether it changes SBD's file, which SBD reads only at its start."""
+        """Whether the edit changes SBD's file, which SBD reads only at its start."""
         return self.kind == "variable" and self.owner.endswith("/sbd")
 
     @property
     def setting(self) -> tuple[object, ...]:
-        """What it changes."""
+        """What the edit changes."""
         return self.kind, self.owner, self.name, self.nodes, self.resources
 
     @property

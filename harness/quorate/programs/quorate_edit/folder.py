@@ -24,7 +24,7 @@ class Folder:
 
     @property
     def edits(self) -> list[Edit]:
-        """Those of all nodes. Two fixes may have the same edit."""
+        """The edits of all nodes. Two fixes may have the same edit."""
         edits = []
         for fix in self._fixes:
             for fields in fix["edits"]:
@@ -34,7 +34,7 @@ class Folder:
 
     @property
     def edits_of_this_node(self) -> list[Edit]:
-        """With those of the CIB."""
+        """The edits of this node, and those of the CIB."""
         host = _short_name(platform.node())
         return [edit for edit in self.edits if host in map(_short_name, edit.nodes or [host])]
 

@@ -45,7 +45,7 @@ class Fixed:
 
     @property
     def findings(self) -> list[BrokenRule]:
-        """Those of the copy, but not the accepted ones."""
+        """The findings of the copy, but not the accepted ones."""
         findings = self.before.findings
         if self.difference:
             # What the nodes have loaded may not have been compared. Its findings stay.
@@ -138,7 +138,7 @@ def with_fixes(now: Fixed, more: Sequence[Fix]) -> Fixed:
     """
     if not more:
         return now
-    fixes = _chained([*now.fixes, *more])
+    fixes = _merge_chains([*now.fixes, *more])
     if fixes == now.fixes:
         raise Stop("the usual one leaves the finding here")
     copy = Copy(now.before.site)
@@ -171,7 +171,7 @@ def _places_by_rule(findings: Sequence[BrokenRule]) -> Counter[str]:
     return Counter(finding.rule.name for finding in findings for _ in finding.remarks)
 
 
-def _chained(fixes: Sequence[Fix]) -> list[Fix]:
+def _merge_chains(fixes: Sequence[Fix]) -> list[Fix]:
     """Return `fixes` with one fix for each rule, and one edit for a setting that changes twice.
 
     Only so can a step be repeated.

@@ -36,10 +36,12 @@ def in_crmsh(text: str, edit: Edit) -> str:
         Stop: it has no place for the edit.
     """
     if edit.kind == "constraint" and edit.new:
-        return _appended(text, statement(etree.fromstring(edit.new), "crmsh") or f"xml {edit.new}")
+        return _append_line(
+            text, statement(etree.fromstring(edit.new), "crmsh") or f"xml {edit.new}"
+        )
     candidates = _statements_for(text, edit)
     if not candidates and edit.kind in SECTIONS and edit.new:
-        return _appended(text, f"{SECTIONS[edit.kind]} {_pair(edit.name, edit.new)}")
+        return _append_line(text, f"{SECTIONS[edit.kind]} {_pair(edit.name, edit.new)}")
     if not candidates:
         raise Stop(f"it has no {edit.owner or edit.name}")
     start, end = _span(text, candidates[-1] if edit.kind in SECTIONS else candidates[0])
@@ -61,7 +63,7 @@ def _statements_for(text: str, edit: Edit) -> list[Statement]:
     return [stated for stated in of_owner if setting.search(stated.text)] or of_owner
 
 
-def _appended(text: str, line: str) -> str:
+def _append_line(text: str, line: str) -> str:
     """Return `text` with `line` before its `commit`, and with `crm configure` in a shell script."""
     last = statements(text)[-1]
     end = _span(text, last)[0] if last.text.startswith("commit") else len(text)

@@ -117,23 +117,23 @@ class _Stage:
         site = self.site.with_cib(etree.fromstring(text))
         state = transition.state_after_change(site, self.acted_on, self.state)
         actions = [*transition.actions(site, self.acted_on, self.state, state)]
-        actions += _of_unpromoted_copies(site, self.state, state, actions)
+        actions += _replica_actions(site, self.state, state, actions)
         if not actions:
             return _Stage(site, self.acted_on, self.state)
         return _Stage(site, site, _without_digests(state), actions)
 
 
-def _of_unpromoted_copies(
+def _replica_actions(
     site: Site, before: State, after: State, known: Sequence[Action]
 ) -> list[Action]:
     """Return the starts and stops of promotable clones that the `known` actions do not tell."""
-    told = {(action.resource, action.what) for action in known}
+    reported = {(action.resource, action.what) for action in known}
     actions = []
     for name in (resource.id for resource in site.resources if resource.is_promotable):
         old, new = tuple(before.active.get(name, ())), tuple(after.active.get(name, ()))
         if {*new} - {*old}:
             actions.append(Action(name, "starts", old, new))
-        if {*old} - {*new} and (name, "stops") not in told:
+        if {*old} - {*new} and (name, "stops") not in reported:
             actions.append(Action(name, "stops", old, new))
     return actions
 
@@ -146,7 +146,7 @@ def _without_digests(state: State) -> State:
 
 
 def _ready(waiting: Sequence[Edit], fixes: Sequence[Fix]) -> list[Edit]:
-    """Return those of `waiting` that may be next. A fix adds a constraint before it deletes one."""
+    """Return the `waiting` edits that may be next: a fix adds a constraint, then deletes one."""
 
     def shape(edit: Edit) -> tuple[str, str, bool]:
         return edit.kind, "" if edit.kind == "constraint" else edit.name, bool(edit.new)

@@ -98,16 +98,16 @@ def steps_of(
     undo_labels = (f"{UNDO}{number}" for number in count(1))
     undo = {}
     for layer, edits in reversed(layers.items()):
-        undo[layer] = _framed(writer.blocks(edits[::-1], is_undo=True), undo_labels)
+        undo[layer] = _frame_blocks(writer.blocks(edits[::-1], is_undo=True), undo_labels)
     steps = []
     for layer, edits in layers.items():
         its_rules = dict.fromkeys(rule for edit in edits for rule in rules[edit])
-        run = _framed(writer.blocks(edits, is_undo=False), labels)
+        run = _frame_blocks(writer.blocks(edits, is_undo=False), labels)
         steps.append(Step(TITLES[layer], tuple(its_rules), run, undo[layer]))
     return steps
 
 
-def _framed(blocks: Iterable[Block], labels: Iterator[str]) -> tuple[Block, ...]:
+def _frame_blocks(blocks: Iterable[Block], labels: Iterator[str]) -> tuple[Block, ...]:
     """Return `blocks` so that each ends at its first failure, and none runs after a failed one."""
     framed = []
     for block in blocks:
@@ -150,9 +150,9 @@ class _Writer:
             if heading != ", ".join(self.rules[edit]):
                 heading = ", ".join(self.rules[edit])
                 yield f"# {heading}"
-            made = edit.undo if is_undo else edit
-            yield self._edit_line(made, is_undo=is_undo)
-            reactions = self.reactions.get(made, ())
+            change = edit.undo if is_undo else edit
+            yield self._edit_line(change, is_undo=is_undo)
+            reactions = self.reactions.get(change, ())
             for reaction in reactions:
                 yield f"{scripts.REACTION}{reaction}"
             if reactions and self.waits:
