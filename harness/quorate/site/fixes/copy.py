@@ -99,11 +99,18 @@ class Copy:
                 with suppress(Stop, etree.XMLSyntaxError):  # another part has the place
                     edited[source.name] = with_edit(text, edit)
             elif source.name in first_parts:
-                command = shlex.join(command_for(self.site, edit))
-                edited[source.name] = f"{text.rstrip()}\n{command}\n"
+                edited[source.name] = self._with_command(source.name, edit)
+        scripts = self.site.files.of("pcs-script")
+        if scripts and all(self._text(name) == text for name, text in edited.items()):
+            # The old value is that of a script, which is applied after the other files.
+            edited[scripts[-1].name] = self._with_command(scripts[-1].name, edit)
         if all(self.changed.get(name) == text for name, text in edited.items()):
             raise Stop(f"no file has a place for {edit}")
         self.changed |= edited
+
+    def _with_command(self, name: str, edit: Edit) -> str:
+        """Return the script `name` with the command for `edit` at its end."""
+        return f"{self._text(name).rstrip()}\n{shlex.join(command_for(self.site, edit))}\n"
 
     def _edit_options(self, edit: Edit) -> None:
         for names in self._files_read_together(edit):

@@ -150,3 +150,11 @@ def test_check_names_the_rule_of_each_fix_that_it_would_write(quorate, tmp_path)
     rules = [fix.rule for fix in folder.read(tmp_path / "new").fixes]
     assert "cpu-weight-missing" in rules
     assert [rule for rule in rules if f"[{rule}]" not in announced] == []
+
+
+def test_a_mistake_that_a_script_adds_is_fixed_in_that_script(quorate):
+    line = "crm_attribute --name stonith-max-attempts --update 5"
+    edited(Path("cluster"), f"later.sh | | #!/bin/sh\\n{line}")
+    quorate("check", "cluster", "--fixes=new")
+    assert "fencing-gives-up" in written_rules()
+    assert Path("new/later.sh").read_text().endswith("stonith-max-attempts=INFINITY\n")
