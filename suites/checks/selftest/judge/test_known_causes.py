@@ -205,7 +205,7 @@ CASES = {
     ),
     "attributes-lost-after-a-freeze": Case(
         (q.FrozenNode(ALPHA), FaultyFenceAgent((BRAVO,), "slow")),
-        DEMOTED.format("shop", "bravo"),
+        REMOVED.replace("alpha", "bravo") + DEMOTED.format("shop", "bravo"),
         Finding(rule="I11.stopped", subject="shop", from_s=at(9), facts={"node": "bravo"}),
         base=shop_started_again,
     ),
@@ -256,6 +256,7 @@ def test_a_cause_explains_its_finding_only_with_its_faults_and_its_evidence(name
         ("attributes-lost-with-attrd", {"line": REMOVED + DEMOTED.format("web", "bravo")}),
         ("attributes-lost-after-a-freeze", {"line": DEMOTED.format("web", "alpha")}),
         ("attributes-lost-after-a-freeze", {"line": DEMOTED.format("web", "bravo")}),
+        ("attributes-lost-after-a-freeze", {"line": REMOVED + DEMOTED.format("shop", "bravo")}),
         ("killed-for-memory", {"on": "bravo"}),
         ("dc-ends-with-its-scheduler", {"base": lambda: with_dc("arbiter")}),
         ("monitor-waits-for-libvirt", {"line": HANGS.replace("web", "shop")}),

@@ -14,6 +14,7 @@ from quorate.site.rules.catalogue import RULES
 from quorate.site.site import Site
 
 from suites.checks.selftest.site.collected import DECAYS, visits
+from suites.checks.selftest.site.example import OF_THE_OLD_LAB
 
 pytestmark = pytest.mark.programs
 
@@ -23,9 +24,10 @@ def report(health):
     return " ".join(" ".join(site_check.text(health.checked)).split())
 
 
-def test_the_lab_gives_no_alert_and_no_finding():
+def test_the_lab_gives_no_alert_and_only_its_known_notes():
     health = monitor.judged(visits())
-    assert (health.alerts, health.checked.findings) == ([], [])
+    rules = {finding.rule.name for finding in health.checked.findings}
+    assert (health.alerts, rules) == ([], OF_THE_OLD_LAB)
     assert "When it boots again" not in report(health)
 
 
