@@ -20,7 +20,7 @@ from quorate.site.site import Site
 from suites.checks.selftest.site.example import edited
 from suites.checks.selftest.site.twins import reported, twin_of
 
-FIXED = {"start delay": 9, "OOMScoreAdjust": -900, "CPUWeight": 100}
+FIXED = {"start delay": 62, "OOMScoreAdjust": -900, "CPUWeight": 100}
 FIXED |= {"min_ttl_ms": 1000, "sched_rr_timeslice_ms": 4, "tcp_mtu_probing": 1}
 DELAY = "etc/systemd/system/corosync.service.d/wait.conf | | [Service]\\nExecStartPre=/bin/sleep 12"
 
