@@ -57,36 +57,38 @@ KNOWN_SCHEMA = re.compile(r"pacemaker-([123]\.\d+|4\.0)")
 
 
 def refusals(top: Element) -> Iterator[tuple[Element, str]]:
-    """Yield each element that is refused, and why. `top` is a CIB as it was written, or a piece."""
+    """Yield each element of `top`, a CIB or a piece of one, that Pacemaker refuses, and why."""
     if top.tag == "cib" and not KNOWN_SCHEMA.fullmatch(top.get("validate-with", "")):
         return
     ids: set[str] = set()
     for part in top if top.tag == "cib" else [top]:
-        yield from _refusals(part, ids)
+        yield from _refusals_below(part, ids)
 
 
-def _refusals(element: Element, ids: set[str]) -> Iterator[tuple[Element, str]]:
+def _refusals_below(element: Element, seen_ids: set[str]) -> Iterator[tuple[Element, str]]:
+    """Yield the refusals of `element` and its descendants. Their ids are added to `seen_ids`."""
     tag, name = str(element.tag), element.get("id")
     if tag in NOT_ENTERED:
         return
     if tag not in ATTRIBUTES:
-        yield element, f"Pacemaker knows no element <{tag}>{_hint(tag, [*ATTRIBUTES])}"
+        yield element, f"Pacemaker knows no element <{tag}>{_spelling_hint(tag, [*ATTRIBUTES])}"
         return
-    parent, wanted = element.getparent(), PARENTS.get(tag, "").split()
-    if wanted and parent is not None and parent.tag not in wanted:
-        yield element, f"<{tag}> must be inside <{'> or <'.join(wanted)}>"
-    for key in (str(key) for key in element.attrib if key not in ATTRIBUTES[tag]):
-        if not key.startswith("__crm_diff"):
-            yield element, f"<{tag}> has no attribute {key}{_hint(key, ATTRIBUTES[tag])}"
+    parent, allowed_parents = element.getparent(), PARENTS.get(tag, "").split()
+    if allowed_parents and parent is not None and parent.tag not in allowed_parents:
+        yield element, f"<{tag}> must be inside <{'> or <'.join(allowed_parents)}>"
+    for key in map(str, element.attrib):
+        if key not in ATTRIBUTES[tag] and not key.startswith("__crm_diff"):
+            yield element, f"<{tag}> has no attribute {key}{_spelling_hint(key, ATTRIBUTES[tag])}"
     if name is not None and tag not in REFERENCES:
-        if name in ids:
+        if name in seen_ids:
             yield element, f"<{tag}> has the id of an earlier element; give it its own"
         elif not re.fullmatch(r"\s*[^\W\d][\w.-]*\s*", name):
             yield element, f"the id of <{tag}> must be a letter, then letters, digits or `_.-`"
-        ids.add(name)
+        seen_ids.add(name)
     for child in element:
-        yield from _refusals(child, ids)
+        yield from _refusals_below(child, seen_ids)
 
 
-def _hint(name: str, known: list[str]) -> str:
+def _spelling_hint(name: str, known: list[str]) -> str:
+    """Return a message's end: write the one of `known` that is nearly `name`, or remove it."""
     return f"; write {near}" if (near := nearest(name, known)) else "; remove it"

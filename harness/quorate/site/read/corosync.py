@@ -8,7 +8,7 @@ from quorate.survival.votes import tie_breaker_among
 
 
 class Corosync:
-    """The membership of a site."""
+    """The settings of one corosync.conf, with Corosync's defaults."""
 
     def __init__(self, file: Directive) -> None:
         self.file = file
@@ -20,8 +20,8 @@ class Corosync:
     @property
     def rings(self) -> int:
         """The number of rings."""
-        own = (len(addresses(node)) for node in self.nodes)
-        return max(1, len(self.totem.all("interface")), *own)
+        address_counts = (len(addresses(node)) for node in self.nodes)
+        return max(1, len(self.totem.all("interface")), *address_counts)
 
     @property
     def token_ms(self) -> int:
@@ -37,12 +37,12 @@ class Corosync:
     @property
     def device_votes(self) -> int:
         """The votes of the quorum device."""
-        usual = len(self.nodes) - 1 if self.device["net"]["algorithm"].value == "lms" else 1
-        return self.device["votes"].number(usual) if self.device else 0
+        default = len(self.nodes) - 1 if self.device["net"]["algorithm"].value == "lms" else 1
+        return self.device["votes"].number(default) if self.device else 0
 
     @property
     def votes(self) -> int:
-        """All votes; 0 if the file does not say."""
+        """The sum of the votes of all nodes and the quorum device; 0 if the file does not say."""
         listed = sum(node["quorum_votes"].number(1) for node in self.nodes)
         return listed + self.device_votes if listed else self.quorum["expected_votes"].number(0)
 
@@ -56,10 +56,10 @@ class Corosync:
 
 
 def addresses(node: Directive) -> list[Directive]:
-    """Return a node's address on each ring."""
+    """Return the `ringN_addr` entries of the section `node`."""
     return [entry for entry in node.entries if re.fullmatch(r"ring\d_addr", entry.name)]
 
 
 def name_of(node: Directive) -> str:
-    """Return a node's name, or else its first address."""
+    """Return the name in the section `node`, or else its first address."""
     return node["name"].value or node["ring0_addr"].value

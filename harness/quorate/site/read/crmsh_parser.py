@@ -13,26 +13,28 @@ from typing import Any
 
 from lxml import etree
 
-OF_PACEMAKER = ("ping", "pingd", "controld", "o2cb", "remote", "HealthCPU", "HealthSMART")
+PACEMAKER_AGENTS = ("ping", "pingd", "controld", "o2cb", "remote", "HealthCPU", "HealthSMART")
 OPERATION = "id name interval timeout role on-fail start-delay enabled requires record-pending"
-STARTS = ("subprocess.Popen", "os.system", "os.exec", "os.posix_spawn", "os.fork")
+PROGRAM_STARTS = ("subprocess.Popen", "os.system", "os.exec", "os.posix_spawn", "os.fork")
 
 
 def agent_of(text: str) -> tuple[str, ...] | None:
-    """Return the class, provider and type of an agent, whose first two may be left out."""
+    """Return the class, provider and type for `text`, such as `IPaddr2`; None if it is invalid."""
     *before, name = text.split(":")
     if before in ([], ["ocf"]):
         usual = "linbit" if name == "drbd" else "heartbeat"
-        return "ocf", "pacemaker" if name in OF_PACEMAKER else usual, name
+        return "ocf", "pacemaker" if name in PACEMAKER_AGENTS else usual, name
     return None if before[2:] else (before[0], "".join(before[1:]), name)
 
 
-def _forbid(event: str, _: object) -> None:
-    if event in STARTS:
+def _forbid_programs(event: str, _: object) -> None:
+    """Raise PermissionError if the audit `event` would start a program."""
+    if event in PROGRAM_STARTS:
         raise PermissionError(event)
 
 
-def _parser() -> Any:
+def _load_parser() -> Any:
+    """Import crmsh's module `parse`, with fixed answers for all that it would ask the machine."""
     # crmsh 4 imports distutils. With the one of setuptools, it takes twice as long to start.
     if sys.version_info < (3, 12) and (of_setuptools := sys.modules.get("_distutils_hack")):
         of_setuptools.remove_shim()
@@ -60,7 +62,8 @@ def _parser() -> Any:
     return parse
 
 
-def _xml(parser: Any, statement: str) -> str:
+def _statement_to_xml(parser: Any, statement: str) -> str:
+    """Return the XML that `parser` makes of `statement`, or "" if it does not understand it."""
     try:
         return etree.tostring(parser.parse(statement), encoding="unicode")
     except Exception:  # noqa: BLE001  whatever it is, the statement is named as not understood
@@ -69,6 +72,6 @@ def _xml(parser: Any, statement: str) -> str:
 
 if __name__ == "__main__":
     logging.disable()
-    crmsh = _parser()
-    sys.addaudithook(_forbid)
-    print(json.dumps([_xml(crmsh, statement) for statement in json.load(sys.stdin)]))
+    crmsh = _load_parser()
+    sys.addaudithook(_forbid_programs)
+    print(json.dumps([_statement_to_xml(crmsh, statement) for statement in json.load(sys.stdin)]))

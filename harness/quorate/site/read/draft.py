@@ -75,8 +75,10 @@ class Draft:
     def __init__(self, file: str, root: Element | None = None) -> None:
         self.file, self.place = file, Place(file)
         self.root = etree.fromstring(EMPTY) if root is None else root
-        named = self.root.iterfind("configuration//*[@id]")
-        self.by_id = {one.get("id", ""): one for one in named if one.tag not in REFERENCES}
+        with_id = self.root.iterfind("configuration//*[@id]")
+        self.by_id = {
+            element.get("id", ""): element for element in with_id if element.tag not in REFERENCES
+        }
         self.membership = Membership()
         self.problems: list[Remark] = []
         self.refusals: list[Refusal] = []
@@ -95,7 +97,7 @@ class Draft:
 
     @contextmanager
     def reading(self, place: Place, label: str) -> Iterator[None]:
-        """Give new elements a line, and name that line if it is not understood."""
+        """Give the block's new elements the line `place`, and note its errors under `label`."""
         self.place = place
         try:
             yield
@@ -111,23 +113,24 @@ class Draft:
             self.problems.append(Remark(place, f"{label} is not understood"))
 
     def section(self, tag: str) -> Element:
-        """Return a section of the configuration."""
+        """Return the section `tag` of the configuration, such as `resources`; add it if missing."""
         return self.child(self.child(self.root, "configuration"), tag)
 
     def child(self, parent: Element, tag: str) -> Element:
-        """Return the first child with a tag, which is added if there is none."""
-        found = parent.find(tag)
-        return self.add(parent, tag) if found is None else found
+        """Return the first child of `parent` with `tag`, which is added if there is none."""
+        existing = parent.find(tag)
+        return self.add(parent, tag) if existing is None else existing
 
     def add(self, parent: Element, tag: str, attributes: Pairs | None = None) -> Element:
-        """Add an element, without its empty attributes."""
-        element = etree.Element(tag, {k: text for k, text in (attributes or {}).items() if text})
+        """Append an element `tag` to `parent` and return it. Empty `attributes` are left out."""
+        non_empty = {name: text for name, text in (attributes or {}).items() if text}
+        element = etree.Element(tag, non_empty)
         parent.append(element)
         self.mark(element, self.place.line)
         return element
 
     def mark(self, element: Element, line: int) -> None:
-        """Note the id of an element, and its line in the file that is being read."""
+        """Note the id of `element`, and its `line` in the file that is being read."""
         element.sourceline = min(line, LAST_LINE)  # type: ignore[assignment]
         if self.place.file != self.file:
             element.set(FROM_FILE, self.place.file)
@@ -135,7 +138,7 @@ class Draft:
             self.by_id.setdefault(name, element)
 
     def free_id(self, wanted: str) -> str:
-        """Return an id that nothing has yet, numbered as pcs does it."""
+        """Return `wanted`, or if that id is in use, `wanted` with a number as pcs adds one."""
         name = wanted
         while name in self.by_id:
             self._numbers[wanted] = self._numbers.get(wanted, 0) + 1
@@ -143,11 +146,16 @@ class Draft:
         return name
 
     def find(self, name: str, tags: Sequence[str] = RESOURCES) -> Element:
-        """Return a resource, or another element, by its id."""
+        """Return the element with the id `name`.
+
+        Raise NotUnderstood unless it has one of `tags`.
+        """
         if name not in self.by_id:
             self.needed.add(name)
             what = name if name.replace("-", "_").replace(".", "_").isidentifier() else "an id"
-            near = nearest(name, (known for known, one in self.by_id.items() if one.tag in tags))
+            near = nearest(
+                name, (known for known, element in self.by_id.items() if element.tag in tags)
+            )
             hint = f"did you mean {quotable(near)}? If not, " if near else ""
             way_out = f"{hint}add the output of `cibadmin -Q`"
             raise NotCreated(f"needs {what}, which no file creates; {way_out}", near or "")
@@ -156,44 +164,45 @@ class Draft:
         return self.by_id[name]
 
     def node(self, name: str) -> Element:
-        """Return a node, which is added if it is new."""
+        """Return the element of the node `name`, which is added if it is new."""
         nodes = self.section("nodes")
-        known = [one for one in nodes if one.get("uname") == name]
+        known = [node for node in nodes if node.get("uname") == name]
         return known[0] if known else self.add(nodes, "node", {"id": name, "uname": name})
 
     def update(self, owner: Element, tag: str, pairs: Pairs) -> None:
-        """Set values, so that no earlier one is left. An empty value only removes."""
-        sets = [one for one in owner.iterchildren(tag) if is_plain(one)]
-        for old in (pair for one in sets for pair in one.findall("nvpair")):
-            if old.get("name") in pairs:
-                self.remove(old)
+        """Set `pairs` in the sets `tag` of `owner`, in place of earlier values. "" only removes."""
+        sets = [child for child in owner.iterchildren(tag) if is_plain(child)]
+        for value_set in sets:
+            for old in value_set.findall("nvpair"):
+                if old.get("name") in pairs:
+                    self.remove(old)
         if any(pairs.values()):
             self.fill(sets[0] if sets else self.add(owner, tag), pairs)
 
     def fill(self, values: Element, pairs: Pairs) -> None:
-        """Add values to a set."""
+        """Add an nvpair to the set `values` for each of `pairs` that is not empty."""
         for name, value in pairs.items():
             if value:
                 self.add(values, "nvpair", {"name": name, "value": value})
 
     def set_options(self, section: str, pairs: Pairs) -> None:
-        """Set properties of the cluster, or defaults."""
+        """Set `pairs` in `section`: crm_config, rsc_defaults or op_defaults."""
         self.update(self.section(section), OPTIONS[section], pairs)
 
     def note_properties(self, pairs: Pairs) -> None:
-        """Note that a text sets properties of the cluster. They tell whether it is a part."""
+        """Note that a text sets the cluster properties `pairs`. `extent.py` asks for that."""
         for name, value in pairs.items():
             self.properties.setdefault(name, []).append(value.lower())
 
     def remove(self, element: Element) -> None:
-        """Take an element out."""
-        for one in element.iter("*"):
-            if self.by_id.get(one.get("id", "")) is one:
-                del self.by_id[one.get("id", "")]
+        """Remove `element`, and forget the ids in it."""
+        for descendant in element.iter("*"):
+            if self.by_id.get(descendant.get("id", "")) is descendant:
+                del self.by_id[descendant.get("id", "")]
         if (parent := element.getparent()) is not None:
             parent.remove(element)
 
 
 def is_plain(values: Element) -> bool:
-    """Return whether a set of values holds always, and has no rank of its own."""
+    """Return whether the set `values` has no rule, no score and no id-ref."""
     return values.find("rule") is None and not values.get("score") and not values.get("id-ref")

@@ -26,31 +26,37 @@ class Options:
     """The options in effect for a resource, for one of its hosts, or for a connection."""
 
     def __init__(
-        self, section: Directive, common: Directive, hosts: list[str], *own: Directive
+        self, section: Directive, common: Directive, hosts: list[str], *overrides: Directive
     ) -> None:
         self.section, self.common, self.hosts = section, common, hosts
         self.name, self.place = section.value, section.place
-        ons = [on for on in section.all("on") if {*on.value.split()} & {*hosts}]
-        general = [one for one in section.entries if one.name not in ("on", *CONNECTIONS)]
-        layers = Directive("", self.place, entries=[common, *general, *ons, *own])
+        host_sections = [on for on in section.all("on") if {*on.value.split()} & {*hosts}]
+        general = [entry for entry in section.entries if entry.name not in ("on", *CONNECTIONS)]
+        layers = Directive("", self.place, entries=[common, *general, *host_sections, *overrides])
         self._options = {entry.name: entry for _, entry in layers.walk() if not entry.is_section}
 
     def __getitem__(self, name: str) -> Directive:
-        """Return an option of any section: versions differ in where they want it."""
+        """Return the option `name` of any section: versions differ in where they want it."""
         return self._options.get(name) or Directive("", self.place)
 
     def with_values(self, values: Mapping[str, Directive]) -> Options:
-        """Return a copy in which some options have other values."""
+        """Return a copy of these options in which `values` take precedence."""
         changed = copy(self)
         changed._options = {**self._options, **values}
         return changed
 
     def tells(self, name: str) -> bool:
-        """Return whether an option is known. Without hosts, only a part of a resource was given."""
+        """Return whether the files settle the option `name`, by a value or by its default.
+
+        Without hosts, only a part of a resource was given, and the option may be in the rest.
+        """
         return bool(self[name] or self.hosts or self.section["floating"])
 
     def word(self, name: str) -> str:
-        """Return an option's first word. The rest may be a secret, if a semicolon is missing."""
+        """Return the first word of the option `name`.
+
+        The rest may be a secret, if a `;` is missing.
+        """
         return self[name].value.partition(" ")[0]
 
     def shown(self, name: str) -> str:
@@ -59,7 +65,7 @@ class Options:
         return word if re.fullmatch(r"[-/.0-9A-Z_a-z]*", word) else "…"
 
     def stated(self, name: str) -> str:
-        """Return an option in words, also if it is not there."""
+        """Return the option `name` for a message, as `r0: protocol A` or `r0: no fencing`."""
         if self[name]:
             return f"{self.name}: {name} {self.shown(name)}"
         unless = "" if self.common else " (no `common` section was given)"
@@ -77,7 +83,7 @@ class Options:
 
     @property
     def protocol(self) -> str:
-        """A, B or C."""
+        """The replication protocol in effect: A, B or C."""
         stated = self.word("protocol").upper()
         return stated if stated in ("A", "B") else "C"
 
@@ -120,32 +126,34 @@ class Drbd(Options):
         super().__init__(section, common, hosts)
 
     def all(self, *names: str) -> list[Directive]:
-        """Return the options of these names, of all hosts, volumes and connections."""
-        found = (entry for part in (self.common, self.section) for _, entry in part.walk())
-        return [entry for entry in found if entry.name in names and not entry.is_section]
+        """Return the options with one of `names`, of all hosts, volumes and connections."""
+        entries = (entry for part in (self.common, self.section) for _, entry in part.walk())
+        return [entry for entry in entries if entry.name in names and not entry.is_section]
 
     @cached_property
     def on(self) -> dict[str, Options]:
-        """The options of each host."""
+        """The options in effect on each host, by its name."""
         return {host: Options(self.section, self.common, [host]) for host in self.hosts}
 
     @cached_property
     def connections(self) -> list[Options]:
-        """Each pair of hosts that is connected. Without a section for that, all are."""
-        found = []
-        for one in self.section.all(*CONNECTIONS):
-            ends = [
-                entry.value.partition(" ")[0] for _, entry in one.walk() if entry.name == "host"
+        """The options of each connected pair of hosts. Without a section for that, all are."""
+        connections = []
+        for section in self.section.all(*CONNECTIONS):
+            host_entries = [entry for _, entry in section.walk() if entry.name == "host"]
+            ends = [entry.value.partition(" ")[0] for entry in host_entries]
+            hosts = dict.fromkeys(ends or section["hosts"].value.split() or self.hosts)
+            connections += [
+                Options(self.section, self.common, list(pair), section)
+                for pair in combinations(hosts, 2)
             ]
-            hosts = dict.fromkeys(ends or one["hosts"].value.split() or self.hosts)
-            found += [Options(self.section, self.common, [*p], one) for p in combinations(hosts, 2)]
-        pairs = combinations(self.hosts, 2)
-        return found or [Options(self.section, self.common, [*pair]) for pair in pairs]
+        all_pairs = combinations(self.hosts, 2)
+        return connections or [Options(self.section, self.common, list(pair)) for pair in all_pairs]
 
     @cached_property
     def diskless(self) -> set[str]:
         """The hosts without a disk: tiebreakers and clients."""
-        return {host for host, own in self.on.items() if own.word("disk") == "none"}
+        return {host for host, options in self.on.items() if options.word("disk") == "none"}
 
     @cached_property
     def has_syntax_of_9(self) -> bool:
@@ -166,7 +174,7 @@ class Drbd(Options):
 
     @cached_property
     def devices(self) -> set[str]:
-        """The paths of its block devices."""
+        """The paths of the resource's block devices, such as /dev/drbd0."""
         return devices_in(self.section)
 
 
@@ -178,10 +186,12 @@ def devices_in(section: Directive) -> set[str]:
 
 
 def resources(files: Sequence[Directive]) -> Iterator[Drbd]:
-    """Yield all resources. With files of several nodes, each takes the nearest `common`."""
+    """Yield each DRBD resource in `files`, with the `common` section of the nearest folder."""
     commons = [common for file in files for common in file.all("common")]
     for file in files:
         folders = {*PurePath(file.place.file).parents}
-        near = [len(folders & {*PurePath(common.place.file).parents}) for common in commons]
-        common = commons[near.index(max(near))] if commons else file["common"]
+        shared_folders = [
+            len(folders & {*PurePath(common.place.file).parents}) for common in commons
+        ]
+        common = commons[shared_folders.index(max(shared_folders))] if commons else file["common"]
         yield from (Drbd(section, common) for section in file.all("resource"))

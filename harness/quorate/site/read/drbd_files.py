@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Sequence
+from operator import itemgetter
 
 from quorate.site import tools
 from quorate.site.read.sections import Directive, has_wrong_address
@@ -55,45 +56,47 @@ MEANING = {
 
 
 def with_loose_lines(files: list[Directive]) -> list[Directive]:
-    """Put the lines of a file without sections into `common`, or else into a resource."""
-    loose = [
-        file for file in files if file.entries and not file.all(*TOP) and not _hosts_below(file)
-    ]
+    """Return `files`, with the lines of files without sections put into `common` or a resource."""
+    loose = [file for file in files if _has_only_loose_lines(file)]
     if not loose:
         return files
     entries = [entry for file in loose for entry in file.entries]
-    files = [file for file in files if all(file is not one for one in loose)]
+    files = [file for file in files if all(file is not loose_file for loose_file in loose)]
     place = entries[0].place
     if not any(file.all("resource") for file in files):
-        own = Directive("resource", place, LOOSE, entries, is_section=True)
-        return [*files, Directive("drbd", place, entries=[own])]
+        resource = Directive("resource", place, LOOSE, entries, is_section=True)
+        return [*files, Directive("drbd", place, entries=[resource])]
     if not any(file.all("common") for file in files):
         files[0].entries.append(Directive("common", place, is_section=True, written="common"))
-    for common in (one for file in files for one in file.all("common")):
-        common.entries.append(Directive(LOOSE, place, entries=entries, is_section=True))
+    for file in files:
+        for common in file.all("common"):
+            common.entries.append(Directive(LOOSE, place, entries=entries, is_section=True))
     return files
 
 
-def _hosts_below(file: Directive) -> bool:
-    """Return whether it has a resource whose keyword is misspelt."""
-    return any(entry.all(*HOSTS) for entry in file.entries)
+def _has_only_loose_lines(file: Directive) -> bool:
+    """Return whether `file` has options, but none of the sections at the top of DRBD's files."""
+    has_misspelt_resource = any(entry.all(*HOSTS) for entry in file.entries)
+    return bool(file.entries) and not file.all(*TOP) and not has_misspelt_resource
 
 
 def strays(file: Directive) -> Iterator[Remark]:
-    """Yield what no version takes, whatever the other files say."""
+    """Yield a remark on each entry of `file` that no version takes, whatever other files say."""
     for entry in file.entries:
         if not (entry.name in TOP or entry.name.startswith(TOP[-1])):
             yield Remark(entry.place, "this is outside of any `resource` or `common` section")
-    for entry in (one for section in file.all("global") for one in section.entries):
-        if not entry.is_ended or " " in entry.value:
-            yield Remark(entry.place, "a `;` is missing")
-    sections = file.all("resource", "common")
-    for _, entry in (one for section in sections for one in section.walk()):
-        if not entry.is_section and (wanted := _wanted(entry)):
-            yield Remark(entry.place, f"{entry.name} must be {wanted}")
+    for section in file.all("global"):
+        for entry in section.entries:
+            if not entry.is_ended or " " in entry.value:
+                yield Remark(entry.place, "a `;` is missing")
+    for section in file.all("resource", "common"):
+        for _, entry in section.walk():
+            if not entry.is_section and (wanted := _required_form(entry)):
+                yield Remark(entry.place, f"{entry.name} must be {wanted}")
 
 
-def _wanted(entry: Directive) -> str:
+def _required_form(entry: Directive) -> str:
+    """Return what the value of `entry` must be, such as "A or B or C"; "" if it is valid."""
     word, choices = entry.value.partition(" ")[0], CHOICES.get(entry.name, "")
     if choices and not re.fullmatch(f"{choices}|discard-node-.+", word, re.IGNORECASE):
         return choices.replace("|", " or ")
@@ -104,42 +107,52 @@ def _wanted(entry: Directive) -> str:
 
 
 def refusal(common: Directive, resources: Sequence[Directive], host: str) -> Remark | None:
-    """Return why no version of drbdadm takes the sections on a host.
+    """Return why no version of drbdadm takes `common` and `resources` on `host`, or None.
 
     Of an excerpt, only the syntax is judged.
     """
-    lines = [line for one in (common, *resources) if one for line in _lines(one)]
-    names = {one.value for one in resources}
-    excerpts = [one for one in resources if not _is_complete(one, names)]
-    excused = {entry.place for one in excerpts for entry, _ in _lines(one)}
-    reasons = []
-    for said in tools.drbd_complaints("\n".join(text for _, text in lines), host):
-        found = [_reason(lines[min(number, len(lines)) - 1][0], text) for number, text in said]
-        found = [(rank, one) for rank, one in found if not (rank and one.place in excused)]
-        if not found:
+    lines = [
+        line for section in (common, *resources) if section for line in _lines_for_drbdadm(section)
+    ]
+    names = {resource.value for resource in resources}
+    excerpts = [resource for resource in resources if not _is_complete(resource, names)]
+    excused = {entry.place for excerpt in excerpts for entry, _ in _lines_for_drbdadm(excerpt)}
+    refusals = []
+    for complaints in tools.drbd_complaints("\n".join(text for _, text in lines), host):
+        reasons = []
+        for number, complaint in complaints:
+            entry, _ = lines[min(number, len(lines)) - 1]
+            has_good_syntax, remark = _translate_complaint(entry, complaint)
+            if not (has_good_syntax and remark.place in excused):
+                reasons.append((has_good_syntax, remark))
+        if not reasons:
             return None
-        rank, remark = min(found, key=lambda one: one[0])
-        reasons.append((rank, 0 if rank else said[0][0], remark))
-    return max(reasons, key=lambda one: one[:2])[2]  # of the version that got furthest
+        has_good_syntax, remark = min(reasons, key=itemgetter(0))
+        progress = (has_good_syntax, 0 if has_good_syntax else complaints[0][0])
+        refusals.append((progress, remark))
+    return max(refusals, key=itemgetter(0))[1]  # of the version that got furthest
 
 
-def _reason(entry: Directive, said: str) -> tuple[bool, Remark]:
-    """Return whether the syntax was accepted, and the complaint."""
-    matches = ((re.search(theirs, said), ours) for theirs, ours in (SYNTAX | MEANING).items())
-    text = next(found.expand(ours) for found, ours in matches if found)
+def _translate_complaint(entry: Directive, complaint: str) -> tuple[bool, Remark]:
+    """Return whether the syntax was accepted, and drbdadm's `complaint` on `entry` in our words."""
+    matches = ((re.search(theirs, complaint), ours) for theirs, ours in (SYNTAX | MEANING).items())
+    text = next(match.expand(ours) for match, ours in matches if match)
     return text not in SYNTAX.values(), Remark(entry.place, text)
 
 
 def _is_complete(resource: Directive, names: set[str]) -> bool:
+    """Return whether `resource` has hosts, and needs no file and no resource outside `names`."""
     entries = [entry for _, entry in resource.walk()]
-    needs = (one for one in entries if one.name in ("stacked-on-top-of", "resync-after", "after"))
-    has_others = all(one.value.partition("/")[0] in names for one in needs)
-    opens_file = any(OPENS_FILE.search(one.written) for one in entries)
+    dependencies = (
+        entry for entry in entries if entry.name in ("stacked-on-top-of", "resync-after", "after")
+    )
+    has_others = all(entry.value.partition("/")[0] in names for entry in dependencies)
+    opens_file = any(OPENS_FILE.search(entry.written) for entry in entries)
     return bool(resource.all(*HOSTS)) and has_others and not opens_file
 
 
-def _lines(entry: Directive) -> Iterator[tuple[Directive, str]]:
-    """Yield a section as drbdadm reads it, but nothing that makes it open another file."""
+def _lines_for_drbdadm(entry: Directive) -> Iterator[tuple[Directive, str]]:
+    """Yield the lines of `entry` for drbdadm, each with its entry; none that opens another file."""
     bare = re.sub(r'"[^"]*"', '""', entry.written)
     if not entry.written or OPENS_FILE.search(bare) or NEWER.fullmatch(entry.name):
         return
@@ -148,6 +161,6 @@ def _lines(entry: Directive) -> Iterator[tuple[Directive, str]]:
         return
     yield entry, f"{entry.written} {{"
     for inner in entry.entries:
-        yield from _lines(inner)
+        yield from _lines_for_drbdadm(inner)
     if all(inner.is_ended for inner in entry.entries):
         yield entry, "}"

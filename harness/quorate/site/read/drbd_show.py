@@ -20,12 +20,18 @@ class Loaded(NamedTuple):
     is_default: bool
 
     def equals(self, written: str) -> bool:
-        """Return whether a value of a file means the same. A bare number has the option's unit."""
-        own, written = self.entry.value.lower(), written.lower() or "yes"
-        ours, theirs = AMOUNT.fullmatch(own), AMOUNT.fullmatch(written)
-        if ours and theirs:
-            return int(ours[1]) * UNITS[ours[2]] == int(theirs[1]) * UNITS[theirs[2] or ours[2]]
-        return own == written
+        """Return whether the value `written` in a file means the same as the loaded one.
+
+        A bare number has the option's unit.
+        """
+        loaded, written = self.entry.value.lower(), written.lower() or "yes"
+        loaded_amount, written_amount = AMOUNT.fullmatch(loaded), AMOUNT.fullmatch(written)
+        if loaded_amount and written_amount:
+            return (
+                int(loaded_amount[1]) * UNITS[loaded_amount[2]]
+                == int(written_amount[1]) * UNITS[written_amount[2] or loaded_amount[2]]
+            )
+        return loaded == written
 
 
 class LoadedResource(NamedTuple):
@@ -37,27 +43,32 @@ class LoadedResource(NamedTuple):
 
 
 def resources(source: Source) -> dict[str, LoadedResource]:
-    """Return each resource by its name."""
+    """Return each resource in the output `source`, by its name."""
     lines = source.text.split("\n")
     with suppress(Unreadable):
         shown = sections.parse(source, []).all("resource")
-        return {one.value: _resource(one, lines) for one in shown}
+        return {section.value: _loaded_resource(section, lines) for section in shown}
     return {}
 
 
-def _resource(section: Directive, lines: list[str]) -> LoadedResource:
-    found = LoadedResource({}, [], [])
+def _loaded_resource(section: Directive, lines: list[str]) -> LoadedResource:
+    """Return the options, disks and addresses in `section`. `lines` are those of the output."""
+    resource = LoadedResource({}, [], [])
     for within, entry in _settings(section):
         if within in ("options", "net", "disk") and not entry.name.startswith("_"):
             is_default = bool(re.search(r"; *#.*\bdefault$", lines[entry.place.line - 1].rstrip()))
-            found.options.setdefault(entry.name, []).append(Loaded(entry, is_default))
+            resource.options.setdefault(entry.name, []).append(Loaded(entry, is_default))
         elif entry.name == "disk" and entry.value.startswith("/"):
-            found.disks.append(entry)
+            resource.disks.append(entry)
         elif entry.value.startswith("ipv4 "):
-            found.addresses.append(entry)
-    return found
+            resource.addresses.append(entry)
+    return resource
 
 
 def _settings(section: Directive) -> Iterator[tuple[str, Directive]]:
+    """Yield each option at any depth of `section`, after the name of the section that holds it."""
     for entry in section.entries:
-        yield from _settings(entry) if entry.is_section else [(section.name, entry)]
+        if entry.is_section:
+            yield from _settings(entry)
+        else:
+            yield section.name, entry

@@ -34,7 +34,7 @@ class Side:
     replication: str = ""
 
     def note_disk(self, place: Place, disk: str, client: str = "") -> None:
-        """Take in the state of a volume."""
+        """Take the state `disk` of a volume, unless an earlier volume is not up to date."""
         self.is_client |= client == "yes"
         if disk and self.disk in ("", GOOD):
             self.place, self.disk = place, disk
@@ -59,33 +59,36 @@ class View:
 
 
 def views(source: Source) -> list[View]:
-    """Return each state in a text, in their order."""
-    found: list[View] = []
+    """Return each state of a DRBD resource that `source` shows, in their order."""
+    states: list[View] = []
     margin, peer = -1, ""
-    for place, host, indent, line in _lines(source):
+    for place, host, indent, line in _lines_with_host(source):
+        is_indented = 0 <= margin < indent
         if short := ONE_LINE.match(line):
             name = short["name"] or f"/dev/drbd{short['minor']}"
             peers = {"peer": Side(place, short["peer"], short["link"], short["peer_role"])}
-            found.append(
+            states.append(
                 View(host, name, short["role"], Side(place, short["disk"]), peers, short["minor"])
             )
-            found[-1].held += ["suspended"] * bool(re.search(r" [ABC] s[-a-z]{3,}", line))
-        elif found and (unequal := re.fullmatch(r"ns:\d+ .* oos:(\d{1,18})", line)):
-            _note(found[-1], place, "peer", {"oos": unequal[1]})
-        elif (top := RESOURCE.match(line)) and top[1] != "peer" and not indent > margin >= 0:
-            found.append(View(host, top[1], top[2], Side(place)))
+            if re.search(r" [ABC] s[-a-z]{3,}", line):
+                states[-1].held.append("suspended")
+        elif states and (unequal := re.fullmatch(r"ns:\d+ .* oos:(\d{1,18})", line)):
+            _note_facts(states[-1], place, "peer", {"oos": unequal[1]})
+        elif (top := RESOURCE.match(line)) and top[1] != "peer" and not is_indented:
+            states.append(View(host, top[1], top[2], Side(place)))
             margin = indent
-            _note_held(found[-1], dict(FACT.findall(line)))
+            _note_held(states[-1], dict(FACT.findall(line)))
         elif margin >= 0 and (facts := dict(FACT.findall(line))) and not line.startswith("change"):
             named = PEER.match(line)
             peer = facts.get("conn-name") or (named[1] if named else peer) or "peer"
-            _note(found[-1], place, peer, facts)
+            _note_facts(states[-1], place, peer, facts)
         else:
             margin = -1
-    return [view for view in found if view.local.disk]
+    return [view for view in states if view.local.disk]
 
 
-def _lines(source: Source) -> Iterator[tuple[Place, str, int, str]]:
+def _lines_with_host(source: Source) -> Iterator[tuple[Place, str, int, str]]:
+    """Yield each line of `source` as its place, the last prompt's host, its indent and its text."""
     host = ""
     for number, text in enumerate(source.text.split("\n"), start=1):
         line = text.strip()
@@ -96,10 +99,14 @@ def _lines(source: Source) -> Iterator[tuple[Place, str, int, str]]:
 
 
 def _note_held(view: View, facts: dict[str, str]) -> None:
-    view.held += (f"{k}:{facts[k]}" for k, good in WORKING.items() if facts.get(k, good) != good)
+    """Add to `view.held` each of `facts` by which DRBD holds or refuses writes."""
+    for key, working in WORKING.items():
+        if facts.get(key, working) != working:
+            view.held.append(f"{key}:{facts[key]}")
 
 
-def _note(view: View, place: Place, peer: str, facts: dict[str, str]) -> None:
+def _note_facts(view: View, place: Place, peer: str, facts: dict[str, str]) -> None:
+    """Add the `facts` of one line, such as `disk:UpToDate`, to `view` and to its side `peer`."""
     _note_held(view, facts)
     view.local.note_disk(place, facts.get("disk", ""), facts.get("client", ""))
     if facts.keys() & {"connection", "peer-disk", "role"}:
@@ -111,4 +118,5 @@ def _note(view: View, place: Place, peer: str, facts: dict[str, str]) -> None:
     amount = facts.get("out-of-sync") or facts.get("oos", "")
     if amount.isdecimal() and peer in view.peers:
         side = view.peers[peer]
-        side.unequal_kib += int(amount) if (side.replication or side.connection) in IDLE else 0
+        if (side.replication or side.connection) in IDLE:
+            side.unequal_kib += int(amount)

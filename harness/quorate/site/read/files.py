@@ -31,7 +31,7 @@ HEAD, LARGEST, ALTOGETHER = 2**15, 2**24, 2**26
 500 resources has 2 MiB."""
 LONG = 2**20
 """Bytes of a file that is parsed only when all have been found, and are not too much."""
-OF_REPORT = r"cib\.txt|crm_(mon|verify)\.\w+|members\.txt"
+REPORT_FILES = r"cib\.txt|crm_(mon|verify)\.\w+|members\.txt"
 FOREIGN = "no part of a cluster's configuration"
 DOCUMENT = "a document with a configuration, which may not be in use; name the file to read it"
 STATUS = "a status, not the configuration; type `pcs cluster cib > cib.xml`"
@@ -42,7 +42,7 @@ AUTOMATION = "files of Ansible are not read; give the output of `cibadmin -Q` in
 
 @dataclass
 class Files:
-    """What was found."""
+    """The files below a path: those with a configuration, and why the others were not read."""
 
     name: str
     sources: list[Source] = field(default_factory=list)
@@ -67,7 +67,7 @@ class Files:
     _size: int = 0
 
     def of(self, *kinds: str) -> list[Source]:
-        """Return the files of some kinds."""
+        """Return the sources of one of `kinds`, such as "cib" or "drbd"."""
         return [source for source in self.sources if source.kind in kinds]
 
     def on_node(self, node: str) -> list[Source] | None:
@@ -91,28 +91,33 @@ class Files:
 
     @cached_property
     def _texts(self) -> dict[str, str]:
-        """All files by their names. Ask only when all have been found."""
+        """The text of each file by its name; "" if skipped. Ask only when all have been found."""
         skipped = {name: "" for names in self.skipped.values() for name in names}
         return skipped | {source.name: source.text for source in self.sources}
 
     @cached_property
     def _folders(self) -> dict[str, str]:
-        """Only `collect` writes the list of missing handlers. Other folders may lack any file."""
-        folders = [one.name.rpartition("/")[0] for one in self.of("missing")]
+        """The folder that `quorate collect` has made for each node, by its name in lower case.
+
+        Only `collect` writes the list of missing handlers. Other folders may lack any file.
+        """
+        folders = [source.name.rpartition("/")[0] for source in self.of("missing")]
         return {folder.rpartition("/")[2].lower(): f"{folder}/" for folder in folders}
 
     def _folder_of(self, node: str) -> str | None:
-        named = self._folders
+        """Return the collected folder of `node`, known by its full or its short name, or None."""
+        folders = self._folders
         wanted = node.lower()
-        alike = [n for n in named if n.partition(".")[0] == wanted or n == wanted.partition(".")[0]]
-        return named.get(wanted) or (named[alike[0]] if len(alike) == 1 else None)
+        short_name = wanted.partition(".")[0]
+        alike = [host for host in folders if host.partition(".")[0] == wanted or host == short_name]
+        return folders.get(wanted) or (folders[alike[0]] if len(alike) == 1 else None)
 
     def skip(self, name: str, why: str = FOREIGN) -> None:
-        """Note a file that is not read."""
+        """Note that the file `name` is not read, for the reason `why`."""
         self.skipped.setdefault(why, []).append(name)
 
     def join(self, other: Files) -> None:
-        """Add what was found below another path."""
+        """Add the files in `other`, which were found below another path."""
         self.sources += other.sources
         self.damaged += other.damaged
         self.states += other.states
@@ -126,17 +131,20 @@ class Files:
             self.skipped.setdefault(why, []).extend(names)
 
     def read(self, name: str, stream: IO[bytes], put_off: dict[str, bytes] | None = None) -> None:
-        """Keep a file if it is part of a cluster. A long one goes to `put_off`, for `read_long`."""
+        """Keep the file `name` if it is part of a cluster.
+
+        A long one goes to `put_off` for later.
+        """
         head = stream.read(HEAD)
         text = decode(head, name)
         if why := _why_not_read(name, text, is_named=name == self.name):
             self.skip(name, why)
             self.digests[name] = _digest(text)
-        elif ZEROS_BETWEEN.search(text) and _is_promising(name, _without_zeros(head, name)):
+        elif ZEROS_BETWEEN.search(text) and _may_be_configuration(name, _without_zeros(head, name)):
             self.damaged.append(f"{name}: {UNMARKED}")
         elif _has_holes(name, text):
             self.damaged.append(f"{name}: it has zero bytes in its text; copy it again")
-        elif "\0" in text or (len(head) == HEAD and not _is_promising(name, text)):
+        elif "\0" in text or (len(head) == HEAD and not _may_be_configuration(name, text)):
             self.pass_over(name, text)
         elif len(data := head + stream.read(LARGEST)) > LARGEST:
             self.damaged.append(f"{name}: more than {LARGEST >> 20} MiB; is it a log?")
@@ -144,7 +152,7 @@ class Files:
             put_off[name] = data
             self._size += len(data)
         else:
-            self._keep(name, text if data == head else decode(data, name), data)
+            self._split_and_keep(name, text if data == head else decode(data, name), data)
         if self._size > ALTOGETHER:
             raise InputError(f"{self.name}: over {ALTOGETHER >> 20} MiB to check; name one cluster")
 
@@ -152,45 +160,58 @@ class Files:
         """Keep the files that `read` has put off. `order` has the place of each among all."""
         for name, data in put_off.items():
             self._size -= len(data)
-            self._keep(name, decode(data, name), data)
+            self._split_and_keep(name, decode(data, name), data)
         self.sources.sort(key=lambda source: order[source.name])
         self.states.sort(key=lambda source: order[source.name])
 
-    def _keep(self, name: str, text: str, data: bytes) -> None:
+    def _split_and_keep(self, name: str, text: str, data: bytes) -> None:
+        """Split the `text` of the file `name` into sources, and keep them with their remarks."""
         is_wrapper = text.startswith("#!") and kinds.WRAPPER.search(text)
         kind = "wrapper" if is_wrapper else kinds.by_name(name, kinds.BY_NAME)
-        if Path(name).name == "drbd.conf" and _is_comment(text):
+        if Path(name).name == "drbd.conf" and _has_only_comments(text):
             kind = "drbd"  # it includes nothing
         if kind:
-            found = paste.Split([Source(name, kind, text)], [])
+            contents = paste.Split([Source(name, kind, text)], [])
         else:
-            found = post.split(name, text, is_quoted=data.startswith(b">") or b"\n>" in data)
-        if found.has_status:
+            contents = post.split(name, text, is_quoted=data.startswith(b">") or b"\n>" in data)
+        if contents.has_status:
             self.states.append(Source(name, "status", text))
-        if found.sources or found.has_status:
+        if contents.sources or contents.has_status:
             self._size += len(text)
-        if found.sources and not reports.ONLY_STATE.search(name):
-            self.sources += found.sources
-            self.other_lines[name], lines = found.others, ["", *text.split("\n")]
-            for number in (number for number in found.others if number < len(lines)):
-                word = "".join(re.findall(r"^\s*([\w/.-]+)", lines[number]))
-                self.unfollowed.append(
-                    Remark(Place(name, number), f"{word} {_digest(lines[number])}")
-                )
-            is_parsed = {one.kind for one in found.sources} <= {"drbd", "corosync", "wrapper"}
+        if contents.sources and not reports.ONLY_STATE.search(name):
+            self.sources += contents.sources
+            self._note_other_lines(name, text, contents.others)
+            is_parsed = {source.kind for source in contents.sources} <= {
+                "drbd",
+                "corosync",
+                "wrapper",
+            }
             if is_parsed and is_installed(name, text) and (why := refused_encoding(data)):
                 self.encodings.append(Remark(Place(name), f"{Path(name).name} {why}"))
             if not kind and is_installed(name, text):
                 self.typeset += typeset_lines(name, data)
-        elif found.has_status and not kinds.by_name(name, kinds.EXPECTED):
+        elif contents.has_status and not kinds.by_name(name, kinds.EXPECTED):
             self.skip(name, STATUS)
         else:
             self.pass_over(name, text)
 
+    def _note_other_lines(self, name: str, text: str, numbers: list[int]) -> None:
+        """Note the lines `numbers` of `text` as no configuration, by first word and digest."""
+        self.other_lines[name] = numbers
+        lines = ["", *text.split("\n")]
+        for number in numbers:
+            if number < len(lines):
+                word = "".join(re.findall(r"^\s*([\w/.-]+)", lines[number]))
+                summary = f"{word} {_digest(lines[number])}"
+                self.unfollowed.append(Remark(Place(name, number), summary))
+
     def pass_over(self, name: str, text: str) -> None:
-        """Note a file without a configuration. That is an error if it was meant to have one."""
+        """Skip the file `name`, which has no configuration.
+
+        It is an error if it should have one.
+        """
         expected = "cib" if kinds.FAILURE.match(text) else kinds.by_name(name, kinds.EXPECTED)
-        is_empty, is_comment = not text.strip(), _is_comment(text)
+        is_empty, is_comment = not text.strip(), _has_only_comments(text)
         is_meant = is_empty and (name == self.name or name.endswith((".xml", "config.txt")))
         what = "it is empty" if is_empty else "it has no configuration that can be read"
         way_out = "save the output of `cibadmin -Q`" if expected == "cib" else "copy it again"
@@ -201,7 +222,10 @@ class Files:
             self._promised[name] = f"{name}: {what}; {way_out}"
 
     def drop_strays(self) -> None:
-        """Forget the other files of a report. Only its last file may show that it is one."""
+        """Forget the files of an sos or crm report that are outside the places for a cluster's.
+
+        Only its last file may show that a folder is such a report.
+        """
         read = {source.name for source in (*self.sources, *self.states)}
         damaged = {line.partition(": ")[0] for line in self.damaged} - {self.name}
         strays = reports.strays(read.union(damaged, *self.skipped.values()))
@@ -218,24 +242,29 @@ class Files:
                 self.skip(name, "not where a report keeps a cluster's files; name it to read it")
 
     def finish(self) -> None:
-        """Report the files that lack their content. crm_report leaves such ones beside its CIB."""
-        with_cib = {Path(one.name).parent for one in self.of("cib")}
+        """Report the files that lack their content as damaged, but not crm_report's by a CIB."""
+        with_cib = {Path(source.name).parent for source in self.of("cib")}
         for name, message in self._promised.items():
             path = Path(name)
-            if not (path.parent in with_cib and re.fullmatch(OF_REPORT, path.name)):
+            if not (path.parent in with_cib and re.fullmatch(REPORT_FILES, path.name)):
                 self.damaged.append(message)
 
 
-def _is_comment(text: str) -> bool:
+def _has_only_comments(text: str) -> bool:
+    """Return whether `text` has comments and nothing else."""
     return bool(text.strip()) and not re.sub("#.*", "", text).strip()
 
 
 def _digest(text: str) -> str:
+    """Return 8 hex digits that identify `text`, whatever its spaces and line breaks."""
     return hashlib.sha256(" ".join(text.split()).encode(errors="replace")).hexdigest()[:8]
 
 
 def _why_not_read(name: str, head: str, *, is_named: bool) -> str:
-    """Of a playbook that the user names, the commands are read."""
+    """Return why the file `name` is skipped as YAML, a template or a manifest, or else "".
+
+    Of a playbook that the user names, the commands are read.
+    """
     is_yaml = name.endswith((".yml", ".yaml")) or re.search(r"(group|host)_vars/", name)
     if is_yaml and not (is_named and post.split(name, head).sources):
         return AUTOMATION if kinds.AUTOMATION.search(head) else FOREIGN
@@ -245,71 +274,74 @@ def _why_not_read(name: str, head: str, *, is_named: bool) -> str:
 
 
 def _has_holes(name: str, head: str) -> bool:
-    """Return whether it is a configuration with zeros in a few places, and no binary file."""
+    """Return whether `head` is a configuration with zeros in a few places, and no binary file."""
     text, holes = re.subn("\0+", "", head)
     return 0 < holes < 4 and bool(post.split(name, text).sources)
 
 
 def _without_zeros(head: bytes, name: str) -> str:
+    """Return `head` as text without its zero bytes, as if it were UTF-16 without a mark."""
     return decode(head.replace(b"\0", b"").lstrip(b"\xff\xfe"), name)
 
 
-def _is_promising(name: str, head: str) -> bool:
+def _may_be_configuration(name: str, head: str) -> bool:
+    """Return whether a file's `name` or its beginning `head` suggests a cluster's configuration."""
     named = kinds.by_name(name, kinds.BY_NAME | kinds.EXPECTED)
     return bool(named or post.split(name, head).sources)
 
 
 def find(path: Path) -> Files:
-    """Read a file, a folder or an archive.
+    """Return the cluster's files at `path`: a file, a folder or an archive.
 
     Raises:
         InputError: it is not there, or too large.
     """
-    found = Files(str(path))
+    files = Files(str(path))
     put_off: dict[str, bytes] = {}
     order: dict[str, int] = {}
 
     def visit(file: FoundFile) -> None:
+        """Read `file`, or note why it is skipped."""
         order[file.name] = len(order)
         if file.inner == reports.LEFT_OUT and not file.is_special:
-            _note_not_copied(found, file)
+            _note_not_copied(files, file)
         if reports.OF_FIXES.search(file.inner):
             return
         if Path(file.name) == path / RISKS:  # `clusters` reads it, with that of the project
             return
         if _is_wanted(file):
             with walk.unpacked(file) as stream:
-                found.read(file.name, stream, put_off)
+                files.read(file.name, stream, put_off)
         elif reports.DOCUMENT.search(file.inner) and not file.is_special:
             with walk.unpacked(file) as stream:
                 has_part = post.split(file.name, decode(stream.read(HEAD), file.name)).sources
-            found.skip(file.name, DOCUMENT if has_part else FOREIGN)
+            files.skip(file.name, DOCUMENT if has_part else FOREIGN)
         else:
-            found.skip(file.name, NO_FILE if file.is_special else FOREIGN)
+            files.skip(file.name, NO_FILE if file.is_special else FOREIGN)
 
-    walk = Walk(visit, found.damaged, leave_out=found.skip)
+    walk = Walk(visit, files.damaged, leave_out=files.skip)
     walk.through(path)
-    found.read_long(put_off, order)
+    files.read_long(put_off, order)
     if path.is_dir() or ARCHIVE.search(path.name):
-        found.drop_strays()
-    found.finish()
-    return found
+        files.drop_strays()
+    files.finish()
+    return files
 
 
-def _note_not_copied(found: Files, listing: FoundFile) -> None:
+def _note_not_copied(files: Files, listing: FoundFile) -> None:
     """Note the files that `--fixes` has left out of its copy. A rule may ask whether one exists."""
     try:
         with listing.open() as stream:
             has_content = dict(json.load(stream))
     except ValueError, TypeError:
-        found.damaged.append(f"{listing.name}: is damaged; type `quorate check --fixes` again")
+        files.damaged.append(f"{listing.name}: is damaged; type `quorate check --fixes` again")
         return
     for inner in has_content:
         name = listing.name.removesuffix(reports.LEFT_OUT) + str(inner)
         if not os.path.lexists(name):
-            found.skip(name, NOT_COPIED)
+            files.skip(name, NOT_COPIED)
             if has_content[inner]:
-                found.digests[name] = "unknown"
+                files.digests[name] = "unknown"
 
 
 def _is_wanted(file: FoundFile) -> bool:
@@ -325,6 +357,6 @@ def _is_wanted(file: FoundFile) -> bool:
 
 
 def _is_only_packed(file: Path) -> bool:
-    """Return whether it is a packed configuration that is no backup."""
+    """Return whether `file` is a packed cib.xml or corosync.conf without a plain one beside it."""
     is_packed = file.suffix in PACKED and file.stem in ("cib.xml", "corosync.conf")
     return is_packed and not file.with_suffix("").exists()

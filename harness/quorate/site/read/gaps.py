@@ -14,8 +14,8 @@ PLACEHOLDER = re.compile(
     rf"|<[a-z][\w .-]{{0,40}}>|\{{\{{[^{{}}]{{1,80}}\}}\}}|(?<=[=\"/]){DOTS}",
     re.IGNORECASE,
 )
-OF_ADDRESS = re.compile(r"(?:\bip|addr|address(?: +ipv[46])?)(?:=|:? +|\" value=)[\"']?$")
-IS_FREE = re.compile(
+BEFORE_ADDRESS = re.compile(r"(?:\bip|addr|address(?: +ipv[46])?)(?:=|:? +|\" value=)[\"']?$")
+BEFORE_UNUSED_VALUE = re.compile(
     rf"(?:{SECRET}|login|user(?:name|id)?)(?:=|:? +|\" value=)[\"']?$|(?i:description)[=:]",
     re.IGNORECASE,
 )
@@ -26,34 +26,37 @@ HIDDEN = "hidden-value"
 XML = ("cib", "guest")
 
 
-def within(kind: str, text: str) -> tuple[str, list[Gap]]:
-    """Return a text that its reader takes, and where it had dots or a placeholder."""
-    lines, found = text.split("\n"), []
-    for at, line in enumerate(lines):
+def find_and_mend(kind: str, text: str) -> tuple[str, list[Gap]]:
+    """Return `text` without dots and placeholders that its reader would refuse, and their gaps."""
+    lines, gaps = text.split("\n"), []
+    for index, line in enumerate(lines):
         is_other = kind == "pcs-script" and not re.search(r"\b(?:pcs|crm) |=|\\$", line)
         if is_other or "<lrm_rsc_op " in line:
             continue
         if INLINE.search(FREE_TEXT.sub('""', line)):
-            lines[at] = INLINE.sub("", line)
-            found.append(Gap(at + 1, "omission"))
-        for gap, match in reversed([*_placeholders(at + 1, lines[at])]):
+            lines[index] = INLINE.sub("", line)
+            gaps.append(Gap(index + 1, "omission"))
+        for gap, match in reversed([*_placeholders(index + 1, lines[index])]):
             start, end = match.span()
             if gap.kind == "address" or kind in XML:
                 # Two hidden values are not equal, though they look so.
-                lines[at] = f"{lines[at][:start]}{HIDDEN}-{at + 1}-{start}{lines[at][end:]}"
-            found.append(gap)
-    return "\n".join(lines), found
+                lines[index] = (
+                    f"{lines[index][:start]}{HIDDEN}-{index + 1}-{start}{lines[index][end:]}"
+                )
+            gaps.append(gap)
+    return "\n".join(lines), gaps
 
 
 def _placeholders(number: int, line: str) -> Iterator[tuple[Gap, re.Match[str]]]:
+    """Yield the gap and the match of each placeholder in `line`, such as `x.x.x.x` or `<host>`."""
     code = re.sub(r"(?:^|\s)#(?!uname).*|\b(?:echo|printf) .*", "", line)
     is_xml = re.match(r"\s*(?:xml +)?<", code)
-    for found in PLACEHOLDER.finditer(code):
-        before = code[max(0, found.start() - 200) : found.start()]
-        is_tag = is_xml and found[0][0] == "<" and not before.endswith(('="', "='"))
-        if not (is_tag or IS_FREE.search(before)):
-            is_address = found["address"] or OF_ADDRESS.search(before)
-            yield Gap(number, "address" if is_address else "placeholder"), found
+    for match in PLACEHOLDER.finditer(code):
+        before = code[max(0, match.start() - 200) : match.start()]
+        is_tag = is_xml and match[0][0] == "<" and not before.endswith(('="', "='"))
+        if not (is_tag or BEFORE_UNUSED_VALUE.search(before)):
+            is_address = match["address"] or BEFORE_ADDRESS.search(before)
+            yield Gap(number, "address" if is_address else "placeholder"), match
 
 
 def ends_midway(kind: str, text: str) -> bool:
@@ -61,11 +64,12 @@ def ends_midway(kind: str, text: str) -> bool:
     return kind in ("crm", "pcs-script") and bool(MIDWAY.search(text.rstrip()[-500:]))
 
 
-def closed(text: str) -> str:
-    """Return XML with the end tags that a cut has taken, and without those that it has left."""
+def close_open_tags(text: str) -> str:
+    """Return the XML `text` with the end tags that a cut has taken, and without stray ones."""
     opened: list[str] = []
 
     def mend(tag: re.Match[str]) -> str:
+        """Return the text for one `tag`: an end tag also closes what is open inside of it."""
         if not tag[1]:
             opened.append(tag[2])
             return tag[0]

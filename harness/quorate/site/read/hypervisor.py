@@ -13,7 +13,7 @@ from quorate.site.read.source import Unreadable
 
 
 class Capabilities:
-    """libvirt on one node."""
+    """What libvirt on one node can run. An answer is None where it is not known."""
 
     def __init__(self, node: Running) -> None:
         self._node, self._source = node, node.outputs.get("virsh-capabilities")
@@ -21,32 +21,41 @@ class Capabilities:
 
     @cached_property
     def _root(self) -> xml.Element | None:
+        """The XML of `virsh capabilities`, or None if it is missing or damaged."""
         with suppress(Unreadable):
             return xml.parse_all(self._source)[0] if self._source else None
         return None
 
     def _architectures(self, guest: xml.Guest) -> list[xml.Element]:
+        """Return the node's <arch> elements for the architecture of `guest`."""
         if self._root is None:
             return []
         wanted = guest.root.xpath("string(os/type/@arch)") or self._root.findtext("host/cpu/arch")
-        return [one for one in self._root.iterfind("guest/arch") if one.get("name") == wanted]
+        return [arch for arch in self._root.iterfind("guest/arch") if arch.get("name") == wanted]
 
     def runs_type(self, guest: xml.Guest) -> bool | None:
-        """Return whether it has the guest's kind of virtualization, such as KVM."""
-        offered = {d.get("type") for one in self._architectures(guest) for d in one.iter("domain")}
+        """Return whether the node has the kind of virtualization of `guest`, such as KVM."""
+        offered = {
+            domain.get("type")
+            for arch in self._architectures(guest)
+            for domain in arch.iter("domain")
+        }
         return None if self._root is None else guest.root.get("type") in offered
 
     def has_machine(self, guest: xml.Guest) -> bool | None:
-        """Return whether it has the guest's machine type. Only the usual emulator is known."""
+        """Return whether the node has the machine type of `guest`.
+
+        Only the usual emulator is known.
+        """
         emulator = guest.root.findtext("devices/emulator") or ""
-        for one in self._architectures(guest):
-            usual = ("", "/usr/bin/kvm", *(path.text for path in one.iter("emulator")))
+        for arch in self._architectures(guest):
+            usual = ("", "/usr/bin/kvm", *(path.text for path in arch.iter("emulator")))
             if emulator in usual:
-                return machine_of(guest) in ("", *(known.text for known in one.iter("machine")))
+                return machine_of(guest) in ("", *(known.text for known in arch.iter("machine")))
         return None
 
     def cpu_refusal(self, guest: xml.Guest) -> str | None:
-        """Return what the guest's CPU needs and this one lacks; "" if nothing."""
+        """Return what the node's CPU lacks for `guest`; "" if nothing, None if unknown."""
         question = cpu_question(guest)
         if not question:
             return ""
@@ -63,7 +72,7 @@ class Capabilities:
         """The model and the further features of the node's own CPU."""
         if self._root is None:
             return set()
-        features = {one.get("name", "") for one in self._root.iterfind("host/cpu/feature")}
+        features = {feature.get("name", "") for feature in self._root.iterfind("host/cpu/feature")}
         return {self._root.findtext("host/cpu/model") or "", *features} - {""}
 
 
@@ -73,7 +82,7 @@ def machine_of(guest: xml.Guest) -> str:
 
 
 def cpu_question(guest: xml.Guest) -> str:
-    """Return the CPU that libvirt compares with the node's before a start, or "" if it does not."""
+    """Return the <cpu> of `guest` that libvirt compares with the node's at a start, or ""."""
     cpu = guest.root.find("cpu")
     if cpu is None or cpu.get("mode", "custom") != "custom" or not cpu.findtext("model"):
         return ""
@@ -82,10 +91,12 @@ def cpu_question(guest: xml.Guest) -> str:
     question = etree.Element("cpu", mode="custom", match="exact")
     etree.SubElement(question, "model").text = cpu.findtext("model")
     for feature in cpu.iterfind("feature"):
-        etree.SubElement(question, "feature", {str(k): str(v) for k, v in feature.items()})
+        etree.SubElement(
+            question, "feature", {str(key): str(value) for key, value in feature.items()}
+        )
     return etree.tostring(question, encoding="unicode")
 
 
 def cpu_answer(question: str) -> str:
-    """Return the name of the output with the answer."""
+    """Return the name of the collected output that answers the CPU `question`."""
     return f"virsh-cpu-{hashlib.sha256(question.encode()).hexdigest()[:8]}"

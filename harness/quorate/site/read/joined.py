@@ -6,7 +6,7 @@ from pathlib import PurePath
 from typing import NamedTuple
 
 from quorate.site.read.cib import Cib
-from quorate.site.read.crm_commands import nest
+from quorate.site.read.crm_commands import nest_members
 from quorate.site.read.draft import Draft, Step
 from quorate.site.read.extent import EVERYTHING, is_whole
 from quorate.site.read.source import Source
@@ -22,40 +22,42 @@ class Fragment(NamedTuple):
 
     @classmethod
     def of(cls, source: Source, steps: Sequence[Step]) -> Fragment:
-        """Follow the steps of a file."""
+        """Return the fragment for `source`, with its `steps` applied to an empty draft."""
         part = cls(source, steps, Draft(source.name))
         part.apply(part.alone)
         return part
 
     def apply(self, draft: Draft) -> None:
-        """Follow its steps."""
+        """Apply the fragment's steps to `draft`."""
         for step in self.steps:
             with draft.reading(step.place, step.label):
                 step.apply(draft)
         draft.is_cut |= self.source.is_cut
-        if self.source.kind in ("crm", "pcs-script") and _primitives(self.alone):
+        if self.source.kind in ("crm", "pcs-script") and _primitive_ids(self.alone):
             draft.shown |= {"resources", "devices", "constraints"}
 
     @property
     def claims(self) -> set[str]:
-        """What no other part of the same configuration would have."""
-        own = _primitives(self.alone) - self.alone.deleted
+        """The names, mostly of primitives, that no other part of the same copy would have."""
+        names = _primitive_ids(self.alone) - self.alone.deleted
         if self.source.kind == "pcs" and "properties" in self.alone.shown:
-            own.add("the properties")
-        return own or {f"{self.source.kind} {PurePath(self.source.name).name}"}
+            names.add("the properties")
+        return names or {f"{self.source.kind} {PurePath(self.source.name).name}"}
 
 
-def by_copy(parts: Sequence[Fragment], base: Cib | None) -> list[list[Fragment]]:
-    """Return the parts of each copy. With a CIB, the first are those that change it."""
+def group_by_copy(parts: Sequence[Fragment], base: Cib | None) -> list[list[Fragment]]:
+    """Group `parts` by the copy of the configuration that they form. The first changes `base`."""
     groups: list[tuple[set[str], set[str], list[Fragment]]] = []
     if base:
         groups.append(({*base.resources, "the properties"}, {*base.nodes}, []))
-    for part in sorted(parts, key=_rank):
-        claims, nodes = part.claims, _nodes(part.alone) if is_whole(part.alone) else set()
-        for taken, known, members in groups:
-            if not taken & claims and (known & nodes or not known or not nodes):
+    for part in sorted(parts, key=_application_order):
+        claims = part.claims
+        nodes = _node_names(part.alone) if is_whole(part.alone) else set()
+        for taken, known_nodes, members in groups:
+            may_be_same_cluster = known_nodes & nodes or not known_nodes or not nodes
+            if may_be_same_cluster and not taken & claims:
                 taken.update(claims)
-                known.update(nodes)
+                known_nodes.update(nodes)
                 members.append(part)
                 break
         else:
@@ -64,32 +66,33 @@ def by_copy(parts: Sequence[Fragment], base: Cib | None) -> list[list[Fragment]]
 
 
 def without_changes(copies: list[list[Fragment]], base: Cib | None) -> Draft | None:
-    """Return the first copy without the commands that only it has got; None if there are none."""
+    """Return the first of `copies` without the scripts that only it has; None if it has none."""
     names = {PurePath(part.source.name).name for parts in copies[1:] for part in parts}
-    kept = [
-        part
-        for number, part in enumerate(copies[0])
-        if not (number or base)
-        or part.source.kind not in ("crm", "pcs-script")
-        or PurePath(part.source.name).name in names
-    ]
-    if len(kept) == len(copies[0]):
+    common_parts = []
+    for number, part in enumerate(copies[0]):
+        is_foundation = number == 0 and not base
+        has_commands = part.source.kind in ("crm", "pcs-script")
+        if is_foundation or not has_commands or PurePath(part.source.name).name in names:
+            common_parts.append(part)
+    if len(common_parts) == len(copies[0]):
         return None
-    return joined(kept, base and Cib(deepcopy(base.root), base.file, whole=base.whole))
+    return join_fragments(
+        common_parts, base and Cib(deepcopy(base.root), base.file, whole=base.whole)
+    )
 
 
-def _rank(part: Fragment) -> tuple[bool, ...]:
-    """What a cluster has printed comes first, and a file that only changes things last."""
+def _application_order(part: Fragment) -> tuple[bool, ...]:
+    """Return a sort key for `part`: what a cluster has printed first, and mere changes last."""
     is_printed = part.source.kind in ("pcs", "cib") or "cib-bootstrap-options" in part.alone.by_id
-    only_changes = not (is_printed or _primitives(part.alone) or "nodes" in part.alone.shown)
+    only_changes = not (is_printed or _primitive_ids(part.alone) or "nodes" in part.alone.shown)
     is_numbered = PurePath(part.source.name).name[:1].isdigit()
     if is_numbered and not is_printed:  # such scripts are run in the order of their names
         return True, True, False
     return not is_whole(part.alone), not is_printed, only_changes
 
 
-def joined(parts: list[Fragment], base: Cib | None) -> Draft:
-    """Return the draft of one copy. It changes `base`."""
+def join_fragments(parts: list[Fragment], base: Cib | None) -> Draft:
+    """Return the draft that `parts` make together. If there is a `base`, they change it."""
     if len(parts) == 1 and not base:
         return parts[0].alone
     draft = Draft(base.file, base.root) if base else Draft(parts[0].source.name)
@@ -97,19 +100,21 @@ def joined(parts: list[Fragment], base: Cib | None) -> Draft:
         draft.shown |= {*EVERYTHING, "nodes"}
     waiting = [*parts]
     while waiting:  # a file that needs what another one creates comes after it
-        ready = (n for n, one in enumerate(waiting) if one.alone.needed <= draft.by_id.keys())
+        ready = (
+            index for index, part in enumerate(waiting) if part.alone.needed <= draft.by_id.keys()
+        )
         waiting.pop(next(ready, 0)).apply(draft)
     return draft
 
 
-def finished(draft: Draft, members: Sequence[str]) -> Cib:
-    """Return the CIB. `members` are the nodes that Corosync has."""
-    nest(draft)
+def finish_cib(draft: Draft, members: Sequence[str]) -> Cib:
+    """Return `draft` as a `Cib`, with all ids and nodes. `members` are Corosync's nodes."""
+    nest_members(draft)
     unknown = [*draft.root.iter("crmsh-ref")]
     for reference in unknown:
         reference.tag = "resource_ref"
     _complete_nodes(draft, members)
-    _drop_repeated(draft)
+    _drop_repeated_levels(draft)
     for number, element in enumerate(draft.root.iterfind("configuration/*//*")):
         if not {"id", "id-ref"} & {*element.attrib}:
             element.set("id", f"{element.tag}-{number}")
@@ -117,30 +122,43 @@ def finished(draft: Draft, members: Sequence[str]) -> Cib:
 
 
 def _complete_nodes(draft: Draft, members: Sequence[str]) -> None:
-    """A command that names one node does not say that there are no others."""
+    """Add to `draft` the nodes that only Corosync names, and mark the remote ones.
+
+    A command that names one node does not say that there are no others.
+    """
     if "nodes" not in draft.shown:
-        for name in draft.membership.nodes or (members if _nodes(draft) else ()):
+        for name in draft.membership.nodes or (members if _node_names(draft) else ()):
             draft.node(name)
-    remote = {one.get("id") for one in draft.root.iter("primitive") if one.get("type") == "remote"}
-    remote |= {one.get("value") for one in draft.root.iterfind(".//nvpair[@name='remote-node']")}
+    remote = {
+        primitive.get("id")
+        for primitive in draft.root.iter("primitive")
+        if primitive.get("type") == "remote"
+    }
+    remote |= {
+        nvpair.get("value") for nvpair in draft.root.iterfind(".//nvpair[@name='remote-node']")
+    }
     for node in draft.section("nodes"):
         if node.get("uname") in remote:
             node.set("type", "remote")
 
 
-def _drop_repeated(draft: Draft) -> None:
-    """Two files may show one fencing level. A level has no id that would tell."""
+def _drop_repeated_levels(draft: Draft) -> None:
+    """Remove each fencing level that `draft` has twice, as when two files show it."""
     seen = set()
     for level in [*draft.root.iter("fencing-level")]:
-        own = frozenset(pair for pair in level.attrib.items() if pair[0] not in ("id", FROM_FILE))
-        if own in seen:
+        attributes = frozenset(
+            pair for pair in level.attrib.items() if pair[0] not in ("id", FROM_FILE)
+        )
+        if attributes in seen:
             draft.remove(level)
-        seen.add(own)
+        seen.add(attributes)
 
 
-def _primitives(draft: Draft) -> set[str]:
-    return {one.get("id", "") for one in draft.root.iter("primitive")}
+def _primitive_ids(draft: Draft) -> set[str]:
+    """Return the ids of the primitives in `draft`."""
+    return {primitive.get("id", "") for primitive in draft.root.iter("primitive")}
 
 
-def _nodes(draft: Draft) -> set[str]:
-    return {one.get("uname", "") for one in draft.section("nodes")}
+def _node_names(draft: Draft) -> set[str]:
+    """Return the names of the nodes in `draft`."""
+    return {node.get("uname", "") for node in draft.section("nodes")}

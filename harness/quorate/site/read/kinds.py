@@ -77,7 +77,7 @@ BY_CONTENT = {
 }
 """How a line begins that tells the kind of the lines from there on."""
 BEGIN = re.compile(
-    r"[ \t]*+(?:" + "|".join(f"(?P<{kind}>{own})" for kind, own in BY_CONTENT.items()) + ")",
+    r"[ \t]*+(?:" + "|".join(f"(?P<{kind}>{start})" for kind, start in BY_CONTENT.items()) + ")",
     re.VERBOSE | re.MULTILINE,
 )
 PROMPT = re.compile(
@@ -122,5 +122,8 @@ MANIFEST = re.compile(r"^[ \t]*\w+ +=> +\S.*,$", re.MULTILINE)
 
 
 def by_name(name: str, table: dict[str, str]) -> str:
-    """Return the kind that a file's name stands for, or ""."""
-    return next((kind for kind, own in table.items() if re.search(f"(^|/)({own})$", name)), "")
+    """Return the first kind in `table` whose pattern matches the file `name`, or ""."""
+    for kind, pattern in table.items():
+        if re.search(f"(^|/)({pattern})$", name):
+            return kind
+    return ""

@@ -26,7 +26,7 @@ class Listener(NamedTuple):
     protocol: str = "tcp"
 
     def serves(self, address: str) -> bool:
-        """Return whether it takes connections to an address."""
+        """Return whether this socket takes connections to `address`."""
         other_family = self.address == "0.0.0.0" and ":" in address
         return self.address in (address, *ANY) and not other_family
 
@@ -44,9 +44,9 @@ class Sockets(NamedTuple):
 
 
 def parse_sockets(answer: str) -> Sockets:
-    """Read the answer to `QUERY`."""
+    """Return the addresses and listeners in a node's `answer` to `QUERY`."""
     addresses = re.findall(r"(?m)^(?:\d+: )?(\S+) +inet6? ([^/ ]+)(\S*)", answer)
-    found = re.findall(
+    sockets = re.findall(
         r"(?m)^(listens|receives) \[?([^\s\]%]+)\S*:(\d+) "
         r'(?:users:\(\("([^"]*)")?.*?(?: (\S+)\.service)? ?$',
         answer,
@@ -55,7 +55,7 @@ def parse_sockets(answer: str) -> Sockets:
         {address: device for device, address, _ in addresses},
         [
             Listener(address, int(port), program, unit, "tcp" if verb == "listens" else "udp")
-            for verb, address, port, program, unit in found
+            for verb, address, port, program, unit in sockets
         ],
         {address: address + prefix for _, address, prefix in addresses},
         "binds any address" in answer,
@@ -63,7 +63,7 @@ def parse_sockets(answer: str) -> Sockets:
 
 
 def at(text: str) -> tuple[str, int]:
-    """Read `80`, `:80` or `[::1]:80` of a configuration. A host's name may mean any address."""
+    """Return the address and port in `80`, `:80` or `[::1]:80`. A host's name gives `*`."""
     address, _, port = text.rpartition(":")
     if not port.isdecimal():
         address, port = text, "80"

@@ -18,41 +18,45 @@ class Membership:
         self.sbd: Source | None = None
 
     def set(self, place: Place, path: str, pairs: Mapping[str, str]) -> None:
-        """Set keys of a section, such as `quorum device net`."""
+        """Note that `pairs` are set in the section `path`, such as `quorum device net`."""
         self.changes += [(path, Directive(name, place, value)) for name, value in pairs.items()]
 
     def as_file(self) -> Directive:
-        """Return a corosync.conf with nothing but this."""
+        """Return a parsed corosync.conf that has only these nodes and changes."""
         place = self.changes[0][1].place
         file = Directive("corosync", place)
-        _put(_section(file, "quorum", place), Directive("provider", place, "corosync_votequorum"))
+        _replace_entry(
+            _ensure_section(file, "quorum", place),
+            Directive("provider", place, "corosync_votequorum"),
+        )
         self.apply(file)
         return file
 
     def apply(self, file: Directive) -> None:
-        """Change a corosync.conf."""
+        """Add these nodes and changes to the parsed corosync.conf `file`."""
         for name, (place, keys) in self.nodes.items():
-            nodes = _section(file, "nodelist", place).entries
+            nodes = _ensure_section(file, "nodelist", place).entries
             if all(node["name"].value != name for node in nodes):
                 number = 1 + max((node["nodeid"].number(0) for node in nodes), default=0)
-                own = {"name": name, "nodeid": str(number), **keys}
-                entries = [Directive(key, place, value) for key, value in own.items()]
+                settings = {"name": name, "nodeid": str(number), **keys}
+                entries = [Directive(key, place, value) for key, value in settings.items()]
                 nodes.append(Directive("node", place, entries=entries, is_section=True))
         for path, entry in self.changes:
-            _put(_section(file, path, entry.place), entry)
+            _replace_entry(_ensure_section(file, path, entry.place), entry)
         if self.nodes or any(path.startswith("quorum") for path, _ in self.changes):
             self._break_ties(file["quorum"], len(file["nodelist"].all("node")))
 
-    def _break_ties(self, quorum: Directive, nodes: int) -> None:
-        """pcs sets these two keys itself."""
-        is_even = nodes > 0 and nodes % 2 == 0 and not quorum["device"]
+    def _break_ties(self, quorum: Directive, node_count: int) -> None:
+        """Set `auto_tie_breaker` and `two_node` in `quorum`, as pcs does by itself."""
+        is_even = node_count > 0 and node_count % 2 == 0 and not quorum["device"]
         if is_even and self.sbd and "SBD_DEVICE=" not in self.sbd.text:
-            _put(quorum, Directive("auto_tie_breaker", quorum.place, "1"))
-        two_node = is_even and nodes == 2 and not quorum["auto_tie_breaker"].number(0)
-        _put(quorum, Directive("two_node", quorum.place, "1" if two_node else ""))
+            _replace_entry(quorum, Directive("auto_tie_breaker", quorum.place, "1"))
+        two_node = is_even and node_count == 2 and not quorum["auto_tie_breaker"].number(0)
+        _replace_entry(quorum, Directive("two_node", quorum.place, "1" if two_node else ""))
 
 
-def _section(section: Directive, path: str, place: Place) -> Directive:
+def _ensure_section(section: Directive, path: str, place: Place) -> Directive:
+    """Return the section at `path` below `section`. Missing ones are added at `place`."""
     for name in path.split():
         if not section[name]:
             section.entries.append(Directive(name, place, is_section=True))
@@ -60,7 +64,8 @@ def _section(section: Directive, path: str, place: Place) -> Directive:
     return section
 
 
-def _put(section: Directive, entry: Directive) -> None:
-    section.entries = [one for one in section.entries if one.name != entry.name]
+def _replace_entry(section: Directive, entry: Directive) -> None:
+    """Put `entry` into `section` in place of its namesakes. Without a value, it only removes."""
+    section.entries = [other for other in section.entries if other.name != entry.name]
     if entry.value:
         section.entries.append(entry)

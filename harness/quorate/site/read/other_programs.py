@@ -51,10 +51,10 @@ def changes_cluster(words: Sequence[str]) -> bool:
 
 def _is_change_by_pcs(program: str, arguments: Sequence[str]) -> bool:
     """Return whether `program` passes on to pcs some `arguments` that change the configuration."""
-    given = Arguments.of(arguments)
-    if not commands.is_known_change(given):
+    parsed = Arguments.of(arguments)
+    if not commands.is_known_change(parsed):
         return False
-    if UNKNOWN in program and given.has_unknown_flag:  # the variable stands for another program
+    if UNKNOWN in program and parsed.has_unknown_flag:  # the variable stands for another program
         return False
-    is_pcs_only = ONLY_FOR_PACEMAKER.match(" ".join(given.words)) and not given.has_unknown_flag
+    is_pcs_only = ONLY_FOR_PACEMAKER.match(" ".join(parsed.words)) and not parsed.has_unknown_flag
     return bool(is_pcs_only or LIKE_PCS.fullmatch(program))

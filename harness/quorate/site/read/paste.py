@@ -60,6 +60,8 @@ class Split(NamedTuple):
 
 @dataclass
 class _Line:
+    """A line without its prompt. It is `typed` if it had one; it `begins` or has a `kind`."""
+
     number: int
     text: str
     typed: bool = False
@@ -68,13 +70,17 @@ class _Line:
 
 
 def split(name: str, text: str) -> Split:
-    """Return a source for each kind of text."""
-    if xml := only_xml(text):
-        return Split([], [], True) if xml == "status" else Split([Source(name, xml, text)], [])
-    lines = _lines(name, text)
+    """Split the `text` of the file `name` into a source for each kind of configuration."""
+    if xml_kind := only_xml(text):
+        return (
+            Split([], [], True)
+            if xml_kind == "status"
+            else Split([Source(name, xml_kind, text)], [])
+        )
+    lines = _lines_without_prompts(name, text)
     kinds = {line.begins for line in lines} - {""}
     is_log = any(line.typed for line in lines) and not text.startswith("#!")
-    has_fences = not is_run(name, text) and any(prose.FENCE.fullmatch(one.text) for one in lines)
+    has_fences = not is_run(name, text) and any(prose.FENCE.fullmatch(line.text) for line in lines)
     if is_run(name, text) and (HANDLER.search(name) or CALLED.search(text)):
         return Split([], [])
     writes_files = is_run(name, text) and "<<" in text and kinds - {"status"}
@@ -84,26 +90,35 @@ def split(name: str, text: str) -> Split:
         return Split([Source(name, "crm", text)], [])
     if kinds & {*BRACES} and not is_log and _is_installed(name, kinds):
         return Split([Source(name, "corosync" if "corosync" in kinds else "drbd", text)], [])
-    _assign_all(name, lines)
-    others = [one.number for one in lines if _is_other(one)]
-    return Split(_sources(name, lines, kinds), others, "status" in kinds, is_log or has_fences)
+    _assign_kinds(name, lines)
+    others = [line.number for line in lines if _belongs_to_no_source(line)]
+    return Split(_make_sources(name, lines, kinds), others, "status" in kinds, is_log or has_fences)
 
 
-def _is_other(line: _Line) -> bool:
-    """A status has no end, so a statement after it may be taken for a part of it."""
+def _belongs_to_no_source(line: _Line) -> bool:
+    """Return whether `line` has content that no reader gets.
+
+    A status has no end, so a statement after it may be taken for a part of it.
+    """
     is_lost = line.kind == "status" and line.text.partition(" ")[0] in prose.CRM.split()
     return _has_content(line) and (is_lost or not line.kind)
 
 
 def only_xml(text: str) -> str:
-    """Return the kind of a file that is one XML document. A CIB is too long to go line by line."""
-    found = BEGIN.match(text.lstrip())
-    is_xml = found and text.lstrip().startswith("<") and text.rstrip().endswith(">")
-    is_one = len(re.findall(r"<(?:cib|domain)[\s>]", text)) < 2
-    return found.lastgroup or "" if found and is_xml and is_one else ""
+    """Return the kind of `text` if it is one XML document, or else "".
+
+    A CIB is too long to go line by line.
+    """
+    beginning = BEGIN.match(text.lstrip())
+    is_xml = beginning and text.lstrip().startswith("<") and text.rstrip().endswith(">")
+    is_one_document = len(re.findall(r"<(?:cib|domain)[\s>]", text)) < 2
+    if beginning and is_xml and is_one_document:
+        return beginning.lastgroup or ""
+    return ""
 
 
 def _is_script(text: str, kinds: set[str]) -> bool:
+    """Return whether `text`, in which `kinds` begin, is a shell script that calls pcs or crm."""
     if kinds & {*BRACES} and "<<" not in text and not text.startswith("#!"):
         return False
     remote = re.search(r"^(ssh|sudo|if|\w+=\S*pcs)\b", text, re.MULTILINE) and not kinds
@@ -111,27 +126,27 @@ def _is_script(text: str, kinds: set[str]) -> bool:
 
 
 def _is_installed(name: str, kinds: set[str]) -> bool:
-    """Return whether it is a file as its program gets it, which takes no sentence around it."""
+    """Return whether the file `name` is a .res or .conf file as its program gets it."""
     return name.endswith((".res", ".conf")) and (kinds <= {"drbd", "loose"} or len(kinds) == 1)
 
 
-def _lines(name: str, text: str) -> list[_Line]:
-    """Return the lines without prompts. `# ` is a prompt only where no command is without one."""
-    lines = [_Line(number, one) for number, one in enumerate(text.split("\n"), start=1)]
+def _lines_without_prompts(name: str, text: str) -> list[_Line]:
+    """Return the lines of `text`. `# ` is a prompt only where no command is without one."""
+    lines = [_Line(number, content) for number, content in enumerate(text.split("\n"), start=1)]
     _find_beginnings(lines)
     kinds = {line.begins for line in lines} - {""}
     has_comments = is_run(name, text) or _is_installed(name, kinds)
-    is_root = not has_comments and not kinds & {"script", "crm"}
+    hash_is_prompt = not has_comments and not kinds & {"script", "crm"}
     before = _Line(0, "")
     for line in lines:
-        if found := PROMPT.match(line.text):
-            level = found["level"] if found["level"] in ("resource", "node") else "configure"
-            line.text = (f"crm {level} " if found["crm"] else "") + line.text[found.end() :]
-        elif found := ROOT_PROMPT.match(line.text) if is_root else None:
-            line.text = line.text[found.end() :]
+        if prompt := PROMPT.match(line.text):
+            level = prompt["level"] if prompt["level"] in ("resource", "node") else "configure"
+            line.text = (f"crm {level} " if prompt["crm"] else "") + line.text[prompt.end() :]
+        elif hash_is_prompt and (prompt := ROOT_PROMPT.match(line.text)):
+            line.text = line.text[prompt.end() :]
         elif before.typed and re.match(r" *>( |$)", line.text):
             line.text, line.typed = line.text.partition(">")[2], True
-        line.typed |= bool(found) or (before.typed and _is_continued(before))
+        line.typed |= bool(prompt) or (before.typed and _is_continued(before))
         before = line
     if any(line.typed for line in lines):
         _find_beginnings(lines)
@@ -139,50 +154,54 @@ def _lines(name: str, text: str) -> list[_Line]:
 
 
 def _find_beginnings(lines: list[_Line]) -> None:
-    text, at = "\n".join(line.text for line in lines), 0
+    """Set `begins` on each of `lines` to the kind of text that starts there, or ""."""
+    text, offset = "\n".join(line.text for line in lines), 0
     for line in lines:
-        found = BEGIN.match(text, at) if line.text.strip() else None
-        line.begins = found.lastgroup or "" if found else ""
-        if line.typed and not found and re.search(rf"\b(?:{PCS}|{CHANGING_TOOL})", line.text):
+        beginning = BEGIN.match(text, offset) if line.text.strip() else None
+        line.begins = (beginning.lastgroup or "") if beginning else ""
+        if line.typed and not beginning and re.search(rf"\b(?:{PCS}|{CHANGING_TOOL})", line.text):
             line.begins = "script"
-        at += len(line.text) + 1
+        offset += len(line.text) + 1
 
 
 def _is_continued(line: _Line) -> bool:
+    """Return whether `line` ends with a backslash."""
     return line.text.rstrip().endswith("\\")
 
 
 def _has_content(line: _Line) -> bool:
+    """Return whether `line` is neither empty nor a comment."""
     return bool(line.text.strip()) and not line.text.lstrip().startswith("#")
 
 
-def _assign_all(name: str, lines: list[_Line]) -> None:
-    for block, is_between in _blocks(lines):
-        _assign(block)
+def _assign_kinds(name: str, lines: list[_Line]) -> None:
+    """Set `kind` on each of `lines`. Sentences around a configuration get none."""
+    for block, is_outside_code in _fenced_blocks(lines):
+        _assign_kinds_in_block(block)
         for line in block:
-            if is_between and line.kind == "script" and not prose.may_be_shell(line.text):
+            if is_outside_code and line.kind == "script" and not prose.may_be_shell(line.text):
                 line.kind = line.begins
-            elif not (is_between or line.kind) and SHELL.match(line.text):
+            elif not (is_outside_code or line.kind) and SHELL.match(line.text):
                 line.kind = "script"  # variables for a later block
     for kind, run in groupby(lines, lambda line: "drbd" if line.kind == "loose" else line.kind):
         content = [*filter(_has_content, run)]
-        _trim(kind, content)
+        _trim_sentences(kind, content)
         texts = {line.number: line.text for line in content if not name.endswith(".crm")}
-        for number in prose.strays(kind, texts):
+        for number in prose.lines_outside_syntax(kind, texts):
             lines[number - 1].kind = ""
 
 
-def _blocks(lines: list[_Line]) -> Iterator[tuple[list[_Line], bool]]:
+def _fenced_blocks(lines: list[_Line]) -> Iterator[tuple[list[_Line], bool]]:
     """Yield the lines from one code fence to the next, and whether they are outside of code."""
-    fences = [at for at, line in enumerate(lines) if prose.FENCE.fullmatch(line.text)]
-    for at in fences:
-        lines[at].text = ""
+    fences = [index for index, line in enumerate(lines) if prose.FENCE.fullmatch(line.text)]
+    for index in fences:
+        lines[index].text = ""
     for number, (start, end) in enumerate(pairwise([0, *fences, len(lines)])):
         yield lines[start:end], bool(fences) and number % 2 == 0
 
 
-def _assign(lines: list[_Line]) -> None:
-    """Give each line the kind that began last. A prompt ends a kind."""
+def _assign_kinds_in_block(lines: list[_Line]) -> None:
+    """Give each of `lines` the kind that began last. A prompt ends a kind."""
     before, waiting = _Line(0, ""), list[_Line]()
     for line in lines:
         if RULER.fullmatch(line.text.strip()):
@@ -191,8 +210,8 @@ def _assign(lines: list[_Line]) -> None:
         if line.typed:
             waiting = []
         elif line.begins:
-            for one in waiting:
-                one.kind = "" if line.kind == "pcs" and _has_content(one) else line.kind
+            for earlier in waiting:
+                earlier.kind = "" if line.kind == "pcs" and _has_content(earlier) else line.kind
             waiting = []
         elif not line.kind:
             waiting.append(line)
@@ -200,19 +219,19 @@ def _assign(lines: list[_Line]) -> None:
 
 
 def _kind_after(before: _Line, line: _Line) -> str:
+    """Return the kind of `line`, given the line `before`. A pcs query becomes its heading."""
     if _is_continued(before) and before.kind:
         return before.kind
-    if heading := _heading(line):
+    if heading := _heading_for_command(line):
         line.text = heading
         return "pcs"
     if line.typed and not line.begins:
         is_inner = line.text.startswith(" ") and before.kind in BRACES
-        return before.kind if is_inner else "crm" if line.text.startswith("crm ") else "script"
-    if (
-        line.begins == "cib"
-        and before.kind in ("crm", "guest")
-        and not line.text.startswith("<cib")
-    ):
+        if is_inner:
+            return before.kind
+        return "crm" if line.text.startswith("crm ") else "script"
+    is_xml_piece = line.begins == "cib" and not line.text.startswith("<cib")
+    if is_xml_piece and before.kind in ("crm", "guest"):
         return before.kind  # the statement `xml`
     if before.typed and before.kind == "script" and before.begins != "script":
         return line.begins or ("script" if re.match(r"\s*(op |meta |\w+=)", line.text) else "")
@@ -220,19 +239,26 @@ def _kind_after(before: _Line, line: _Line) -> str:
     return "script" if is_script else line.begins or before.kind
 
 
-def _heading(line: _Line) -> str:
-    for heading, command in SHOWN_BY.items() if line.typed else ():
+def _heading_for_command(line: _Line) -> str:
+    """Return the heading that the output of the pcs command in `line` lacks, or ""."""
+    if not line.typed:
+        return ""
+    for heading, command in SHOWN_BY.items():
         if re.fullmatch(rf"pcs {command}( config| show| list| --full)* *", line.text):
             return heading
     return ""
 
 
-def _trim(kind: str, run: list[_Line]) -> None:
-    """Take the sentences before and after a text, and between its parts, away from it."""
-    for after, line in pairwise(run[::-1]) if kind in ("pcs", *BRACES) else ():
-        if (after.begins or not after.kind) and not line.begins and SENTENCE.fullmatch(line.text):
-            line.kind = ""
-    for side in (run, run[::-1]) if kind != "script" else ():
+def _trim_sentences(kind: str, run: list[_Line]) -> None:
+    """Clear the kind of the sentences at both ends of `run`, and between its parts."""
+    if kind == "script":
+        return
+    if kind in ("pcs", *BRACES):
+        for after, line in pairwise(run[::-1]):
+            is_before_boundary = after.begins or not after.kind
+            if is_before_boundary and not line.begins and SENTENCE.fullmatch(line.text):
+                line.kind = ""
+    for side in (run, run[::-1]):
         for line in side:
             text = line.text.rstrip()
             is_label = kind == "pcs" and re.match(r"[A-Z]\w+( [A-Z]\w+)?:|Level ", text)
@@ -242,17 +268,22 @@ def _trim(kind: str, run: list[_Line]) -> None:
             line.kind = ""
 
 
-def _sources(name: str, lines: list[_Line], kinds: set[str]) -> list[Source]:
-    """A second XML document, or a second `totem`, begins a source of its own."""
+def _make_sources(name: str, lines: list[_Line], kinds: set[str]) -> list[Source]:
+    """Return a source for each kind in `lines`, with the lines of other kinds left empty.
+
+    A second XML document, or a second `totem`, begins a source of its own.
+    """
     texts: dict[tuple[str, int], dict[int, str]] = {}
     copies: dict[str, int] = {}
     for line in lines:
         if line.kind in kinds - {"status"} or line.kind == "pcs":
             kind = NAMES.get(line.kind, line.kind)
             is_first = line.begins and re.match(r"\s*(totem|<cib|<domain)\b", line.text)
-            copies[kind] = copies.get(kind, 0) + bool(is_first)
-            texts.setdefault((kind, max(1, copies[kind])), {})[line.number] = line.text
-    return [
-        Source(name, kind, "\n".join(own.get(n, "") for n in range(1, max(own) + 1)))
-        for (kind, _), own in texts.items()
-    ]
+            if is_first:
+                copies[kind] = copies.get(kind, 0) + 1
+            texts.setdefault((kind, copies.get(kind, 1)), {})[line.number] = line.text
+    sources = []
+    for (kind, _), by_number in texts.items():
+        padded = [by_number.get(number, "") for number in range(1, max(by_number) + 1)]
+        sources.append(Source(name, kind, "\n".join(padded)))
+    return sources

@@ -24,65 +24,83 @@ HEADER = re.compile(
 
 
 def split(name: str, text: str, *, is_quoted: bool = False) -> paste.Split:
-    """Return a source for each kind of text. Only a file that no program gets may be a post."""
+    """Split `text` into sources as `paste.split` does, after undoing what a mail has done to it.
+
+    Only a file that no program gets may be a post.
+    """
     folder = "handlers" if paste.HANDLER.search(name) else ""
-    found = _split(f"{folder}/{name.rpartition('/')[2]}", text, is_quoted=is_quoted)
-    return found._replace(sources=[replace(one, name=name) for one in found.sources])
+    contents = _split_cached(f"{folder}/{name.rpartition('/')[2]}", text, is_quoted=is_quoted)
+    return contents._replace(sources=[replace(source, name=name) for source in contents.sources])
 
 
 @lru_cache(256)  # each node has a copy of most files
-def _split(name: str, text: str, *, is_quoted: bool) -> paste.Split:
+def _split_cached(name: str, text: str, *, is_quoted: bool) -> paste.Split:
+    """Do the work of `split`. `name` has no folder, so that equal files of nodes share a result."""
     text = HEADER.sub(lambda comment: "\n" * comment[0].count("\n"), text)
     is_long_xml = paste.only_xml(text) and not re.search(r"\.\.\.|\u2026|snip|x\.x|=\"<", text)
     if is_installed(name, text) or is_long_xml:
         return paste.split(name, text)
-    whole, wrapped = wraps.joined(prose.unwrapped(text))
+    whole, wrapped = wraps.join_wrapped_lines(prose.unwrap_commands(text))
     lines = whole.split("\n")
-    marks = [Gap(number, "wrap") for number in wrapped] + [*_taken_omissions(lines)]
-    plain, sentences = prose.blanked("\n".join(lines))
-    found = paste.split(name, plain)
-    others = sentences + found.others
-    is_post = bool(is_quoted or others or found.is_framed or found.has_status)
+    marks = [Gap(number, "wrap") for number in wrapped] + [*_take_omissions(lines)]
+    plain, sentences = prose.blank_prose("\n".join(lines))
+    contents = paste.split(name, plain)
+    others = sentences + contents.others
+    is_post = bool(is_quoted or others or contents.is_framed or contents.has_status)
     filled = [number for number, line in enumerate(lines, start=1) if line.strip()]
-    said = [Gap(n, "excerpt") for n in filled if _announces_part(lines[n - 1])][:1]
-    sources = [
-        _with_gaps(one, _near(one, marks, filled) + said * (one.kind in PACEMAKER), is_post=is_post)
-        for one in found.sources
-    ]
-    return found._replace(sources=sources, others=others)
+    excerpts = [Gap(number, "excerpt") for number in filled if _announces_part(lines[number - 1])]
+    sources = []
+    for source in contents.sources:
+        near_gaps = _gaps_beside(source, marks, filled)
+        if excerpts and source.kind in PACEMAKER:
+            near_gaps.append(excerpts[0])
+        sources.append(_with_gaps(source, near_gaps, is_post=is_post))
+    return contents._replace(sources=sources, others=others)
 
 
 def _announces_part(line: str) -> bool:
+    """Return whether `line` says that only an excerpt of the configuration follows."""
     return bool(EXCERPT.search(line)) and not re.match(r"\s*#(?!.*\|)", line)
 
 
-def _taken_omissions(lines: list[str]) -> Iterator[Gap]:
-    """Empty each line that stands for others. A statement that it was the end of ends before it."""
-    for at, line in enumerate(lines):
+def _take_omissions(lines: list[str]) -> Iterator[Gap]:
+    """Empty each of `lines` that stands for others, such as `[...]`, and yield its gap.
+
+    A statement that it was the end of ends before it.
+    """
+    for index, line in enumerate(lines):
         if OMISSION.match(line):
-            is_inside = at and lines[at - 1].rstrip().endswith("\\")
-            lines[at] = "\\" if is_inside and line.rstrip().endswith("\\") else ""
-            if is_inside and not lines[at]:
-                lines[at - 1] = lines[at - 1].rstrip().removesuffix("\\")
-            yield Gap(at + 1, "omission")
+            is_inside = index and lines[index - 1].rstrip().endswith("\\")
+            lines[index] = "\\" if is_inside and line.rstrip().endswith("\\") else ""
+            if is_inside and not lines[index]:
+                lines[index - 1] = lines[index - 1].rstrip().removesuffix("\\")
+            yield Gap(index + 1, "omission")
 
 
-def _near(source: Source, marks: list[Gap], filled: list[int]) -> list[Gap]:
-    """Return those beside a line of a source. Dots between log lines are none of its gaps."""
-    own = {number for number, line in enumerate(source.text.split("\n"), start=1) if line.strip()}
+def _gaps_beside(source: Source, marks: list[Gap], filled: list[int]) -> list[Gap]:
+    """Return the `marks` that touch a line of `source`.
+
+    `filled` are the non-empty lines' numbers.
+    """
+    source_lines = {
+        number for number, line in enumerate(source.text.split("\n"), start=1) if line.strip()
+    }
 
     def neighbours(gap: Gap) -> list[int]:
-        at = bisect(filled, gap.line)
-        return filled[max(0, at - 1) : at + (gap.kind == "omission")]
+        """Return the numbers of the filled line at or before `gap`, and after an omission."""
+        index = bisect(filled, gap.line)
+        end = index + 1 if gap.kind == "omission" else index
+        return filled[max(0, index - 1) : end]
 
-    return [gap for gap in marks if own.intersection(neighbours(gap))]
+    return [gap for gap in marks if source_lines.intersection(neighbours(gap))]
 
 
 def _with_gaps(source: Source, near: list[Gap], *, is_post: bool) -> Source:
-    text, inner = gaps.within(source.kind, source.text)
-    found = near + inner
-    is_post |= bool(found)
-    mended = gaps.closed(text) if is_post and source.kind in gaps.XML else text
+    """Return `source` with its text mended, and with the gaps in it and those `near` it."""
+    text, inner = gaps.find_and_mend(source.kind, source.text)
+    all_gaps = near + inner
+    is_post |= bool(all_gaps)
+    mended = gaps.close_open_tags(text) if is_post and source.kind in gaps.XML else text
     if mended != text or (is_post and gaps.ends_midway(source.kind, text)):
-        found.append(Gap(text.rstrip().count("\n") + 1, "omission"))
-    return replace(source, text=mended, is_post=is_post, gaps=tuple(sorted(found)))
+        all_gaps.append(Gap(text.rstrip().count("\n") + 1, "omission"))
+    return replace(source, text=mended, is_post=is_post, gaps=tuple(sorted(all_gaps)))

@@ -17,7 +17,7 @@ QUOTED_COMMAND = re.compile(
     rf"`+(?:[$#] )?((?:sudo )?(?:{PCS}|crm )[^`<]*)`+[. ]*"
 )
 HEADERS = re.compile(r"^(?:[A-Z][\w-]*:.*\n(?:[ \t]+\S.*\n)*+)++(?=[ \t]*$)", re.MULTILINE)
-OF_MAIL = re.compile(r"^(?:From|Subject|Content-[Tt]ype): ", re.MULTILINE)
+MAIL_HEADER = re.compile(r"^(?:From|Subject|Content-[Tt]ype): ", re.MULTILINE)
 WORDS = re.compile(
     r"(?i)(?<!\S)(?:the|is|are|was|were|i|we|you|our|my|your|it|this|that|has|have|does|but|when"
     r"|why|how|should|would|will|can|please|thanks|here|\w+n't)(?![^\s,.?!:])"
@@ -31,13 +31,13 @@ CRM = """node primitive group clone ms master location colocation collocation or
 """The words with which a line for crmsh may begin."""
 
 
-def unwrapped(text: str) -> str:
-    """Take the backticks off a command after a label, and unfold YAML's `>` blocks."""
+def unwrap_commands(text: str) -> str:
+    """Return `text` without the backticks around commands, and with YAML's `>` blocks joined."""
     lines, margin = text.split("\n"), 0
     for number, line in enumerate(lines):
         indent, before = len(line) - len(line.lstrip()), lines[number - 1].rstrip()
-        if found := QUOTED_COMMAND.fullmatch(line):
-            lines[number] = found[1]
+        if command := QUOTED_COMMAND.fullmatch(line):
+            lines[number] = command[1]
         elif before.endswith((": >", ": >-", ": >+")):
             margin = indent
         elif indent >= margin > 0 and line.strip():
@@ -47,12 +47,13 @@ def unwrapped(text: str) -> str:
     return "\n".join(lines)
 
 
-def blanked(text: str) -> tuple[str, list[int]]:
-    """Return a text without its sentences, log lines and mail headers, and their numbers."""
+def blank_prose(text: str) -> tuple[str, list[int]]:
+    """Return `text` with its sentences, log lines and mail headers emptied, and their numbers."""
     lines, numbers = text.split("\n"), list[int]()
-    for block in HEADERS.finditer(text) if OF_MAIL.search(text) else ():
+    header_blocks = HEADERS.finditer(text) if MAIL_HEADER.search(text) else ()
+    for block in header_blocks:
         first, count = text.count("\n", 0, block.start()), block[0].count("\n")
-        if OF_MAIL.search(block[0]):
+        if MAIL_HEADER.search(block[0]):
             lines[first : first + count] = [""] * count
             numbers += range(first + 1, first + count + 1)
     for number, line in enumerate(lines):
@@ -64,14 +65,14 @@ def blanked(text: str) -> tuple[str, list[int]]:
 
 
 def is_sentence(line: str) -> bool:
-    """Return whether a line is English."""
+    """Return whether `line` is an English sentence, and no configuration."""
     if not WORDS.search(line):
         return False
     plain = re.sub(r"\"[^\"]*\"|`[^`]*`|(?<!\w)'[^']*'", " ", line)
     words = len(WORDS.findall(plain))
-    if BEGIN.match(line) or "=" in plain or line.split()[0] in CRM.split():
-        # One such word may be the name of a resource.
-        words -= not plain.rstrip().endswith((".", "?", ":", ","))
+    looks_like_code = BEGIN.match(line) or "=" in plain or line.split()[0] in CRM.split()
+    if looks_like_code and not plain.rstrip().endswith((".", "?", ":", ",")):
+        words -= 1  # one such word may be the name of a resource
     return words > 0 and not CODE.search(plain)
 
 
@@ -80,22 +81,29 @@ def may_be_shell(line: str) -> bool:
     return bool(re.match(r"\s|op |meta |[\w-]+=", line)) and "`" not in line
 
 
-def strays(kind: str, lines: dict[int, str]) -> Iterator[int]:
-    """Yield the numbers of the lines outside the syntax of their kind, in any language."""
+def lines_outside_syntax(kind: str, lines: dict[int, str]) -> Iterator[int]:
+    """Yield the numbers of the `lines` that are outside the syntax of `kind`, in any language."""
     if kind in ("corosync", "drbd"):
         yield from _outside_braces(lines)
     elif kind == "crm":
         for numbers in _paragraphs(lines):
-            yield from _beside_crm({number: lines[number] for number in numbers})
+            yield from _remarks_beside_crm({number: lines[number] for number in numbers})
     elif kind == "pcs":
         yield from _after_pcs(lines)
     elif kind in ("cib", "guest"):
-        tags = [n for n, line in lines.items() if line.lstrip().startswith("<") or '="' in line]
+        tags = [
+            number
+            for number, line in lines.items()
+            if line.lstrip().startswith("<") or '="' in line
+        ]
         yield from (number for number in lines if tags and not tags[0] <= number <= tags[-1])
 
 
-def _beside_crm(paragraph: dict[int, str]) -> Iterator[int]:
-    """A strange line beside a statement is a mistake, unless it is plainly a remark."""
+def _remarks_beside_crm(paragraph: dict[int, str]) -> Iterator[int]:
+    """Yield the numbers of the lines in `paragraph` that are not meant for crmsh.
+
+    A strange line beside a statement is a mistake, unless it is plainly a remark.
+    """
     has_statement = any(map(_may_be_crm, paragraph.values()))
     for number, line in paragraph.items():
         is_continued = paragraph.get(number - 1, "").rstrip().endswith("\\")
@@ -105,20 +113,25 @@ def _beside_crm(paragraph: dict[int, str]) -> Iterator[int]:
 
 
 def _outside_braces(lines: dict[int, str]) -> Iterator[int]:
-    """A loose option counts, and so does all after a brace too many."""
+    """Yield the numbers of the `lines` that are outside of all sections with braces.
+
+    A loose option counts, and so does all after a brace too many.
+    """
     depth = 0
     for number, line in lines.items():
         code = re.sub(r'"[^"]*"|#.*', "", line).strip()
         opens = lines.get(number + 1, "").lstrip().startswith("{")
-        if not (
-            depth or opens or re.search(r"[{}]|;$|^[a-z_\d]+: \S+$", code) or BEGIN.match(line)
-        ):
+        is_syntax = re.search(r"[{}]|;$|^[a-z_\d]+: \S+$", code) or BEGIN.match(line)
+        if not (depth or opens or is_syntax):
             yield number
         depth += code.count("{") - code.count("}")
 
 
 def _after_pcs(lines: dict[int, str]) -> Iterator[int]:
-    """Its output ends at a paragraph that is neither indented nor begins with a label."""
+    """Yield the numbers of the `lines` that follow the end of the output of pcs.
+
+    Its output ends at a paragraph that is neither indented nor begins with a label.
+    """
     has_ended = False
     for numbers in _paragraphs(lines):
         has_ended |= not re.match(r"\s|No |[\w.-]+(?:=|: \S)", lines[numbers[0]])
@@ -130,6 +143,7 @@ def _after_pcs(lines: dict[int, str]) -> Iterator[int]:
 
 
 def _paragraphs(lines: dict[int, str]) -> Iterator[list[int]]:
+    """Yield each run of consecutive line numbers in `lines`."""
     for _, pairs in groupby(enumerate(lines), lambda pair: pair[1] - pair[0]):
         yield [number for _, number in pairs]
 

@@ -29,11 +29,12 @@ KNOWN = re.compile(
 
 
 def strays(names: Iterable[str]) -> set[str]:
-    """Return the files of reports that are in none of the places for a cluster's files."""
+    """Return the file `names` in sos or crm reports that are in no place for a cluster's files."""
     names = {*names}
-    roots = tuple({found[1] for name in names if (found := ROOT.fullmatch(name))})
+    roots = tuple({root[1] for name in names if (root := ROOT.fullmatch(name))})
     return {name for name in names if name.startswith(roots) and not _is_known(name)}
 
 
 def _is_known(name: str) -> bool:
+    """Return whether a report keeps a cluster's configuration or status at the path `name`."""
     return bool(KNOWN.search(name) or kinds.by_name(name, kinds.BY_NAME | kinds.EXPECTED))

@@ -58,21 +58,22 @@ class Script:
         """The conditions under which each change was last read."""
         self._is_old = bool(BEFORE_0_11.search(source.text))
         self._has_copy = bool(re.search(r"^[^#\n]*\bCIB_(file|shadow)=", source.text, re.MULTILINE))
-        calls = shell.calls(_continued(source.text))
+        calls = shell.calls(_restore_backslashes(source.text))
         for call, after in zip_longest(calls, calls[1:]):
             if after and after.command.words[0] == "Error:" and "pcs" in call.command.words:
                 self.unchecked.append(f"{self._file}:{call.command.line}: pcs has refused it")
             else:
-                self._read(call)
+                self._read_call(call)
         self.steps, self.in_vain = self._pushes.outcome()
 
-    def _read(self, call: shell.Call) -> None:
+    def _read_call(self, call: shell.Call) -> None:
+        """Pass `call` to the reader of its program, or note why it is not followed."""
         command, before = call.command, self._last_change
         place, program = Place(self._file, command.line), command.words[0].rpartition("/")[2]
-        self._last_change, text = None, " ".join([program, *command.words[1:]])
-        readers = {"pcs": self._pcs, "crm": self._crm} | dict.fromkeys(
-            options.SPELLINGS, self._tool
-        )
+        self._last_change = None
+        text = " ".join([program, *command.words[1:]])
+        readers = {"pcs": self._read_pcs, "crm": self._read_crm}
+        readers |= dict.fromkeys(options.SPELLINGS, self._read_pacemaker_tool)
         only_looks = program in QUIET or ONLY_LOOKS.match(text)
         writes = command.output not in ("", "1", "2", "/dev/null")
         if ACTS.match(text) or (program not in readers and (writes or not only_looks)):
@@ -88,15 +89,20 @@ class Script:
         elif other_programs.changes_cluster([program, *command.words[1:]]):
             self._refuse(place, "this command", "is not read; use the output of `cibadmin -Q`")
         elif program not in QUIET:
-            self._other(place, command)
+            self._read_other_program(place, command)
 
     def _is_repeated(self, call: shell.Call) -> bool:
-        """Return whether another condition has led to the same command. Only one may hold."""
-        own = "\n".join([*call.command.words, call.command.document])
-        earlier, self._done[own] = self._done.get(own), call.conditions
+        """Return whether another condition has led to the same command as `call`.
+
+        Only one may hold.
+        """
+        text = "\n".join([*call.command.words, call.command.document])
+        earlier = self._done.get(text)
+        self._done[text] = call.conditions
         return bool(earlier and call.conditions and earlier != call.conditions)
 
-    def _other(self, place: Place, command: Command) -> None:
+    def _read_other_program(self, place: Place, command: Command) -> None:
+        """Keep a configuration in the here-document of `command`, or note its line as other."""
         text = "\n" * (command.document_line - 1) + command.document
         sources = paste.split(self._file, text).sources if command.document else []
         if not sources:
@@ -106,71 +112,87 @@ class Script:
         else:
             self.written += sources
 
-    def _pcs(self, place: Place, call: shell.Call) -> None:
-        given = Arguments.of(call.command.words[1:])
-        if self._pushes.follow(place, given, call.command.output):
+    def _read_pcs(self, place: Place, call: shell.Call) -> None:
+        """Add the step for a `call` of pcs, without the words whose values are unknown."""
+        arguments = Arguments.of(call.command.words[1:])
+        if self._pushes.follow(place, arguments, call.command.output):
             return
-        label, change, given = commands.look_up(self._as_its_version(place, given))
-        if not change or not self._is_taken(place, label, call):
+        label, change, arguments = commands.look_up(self._adapt_move_to_version(place, arguments))
+        if not change or not self._take_branch(place, label, call):
             return
-        texts = [*given.words, *(text for name, text in given.flags.items() if name != "f")]
+        texts = [*arguments.words, *(text for name, text in arguments.flags.items() if name != "f")]
         unknown = [*filter(_is_unknown, texts)]
         if unknown:
             self._refuse(place, label, _why_unknown(unknown))
         if not any(UNKNOWN in word.partition("=")[0] for word in unknown):
-            known = replace(given, words=[word for word in given.words if word not in unknown])
-            apply = partial(_guessing, change) if call.conditions else change
+            known = replace(
+                arguments, words=[word for word in arguments.words if word not in unknown]
+            )
+            apply = partial(_apply_conditional, change) if call.conditions else change
             step = Step(place, label, lambda draft: apply(draft, known))
-            self._pushes.add(step, given.flags.get("f", ""), in_cib=commands.is_in_cib(label))
+            self._pushes.add(step, arguments.flags.get("f", ""), in_cib=commands.is_in_cib(label))
 
-    def _as_its_version(self, place: Place, given: Arguments) -> Arguments:
-        """Before pcs 0.11, a move leaves a constraint behind."""
-        if given.words[:2] != ["resource", "move"]:
-            return given
-        if self._is_old and given.words[3:]:
-            return replace(given, words=["resource", "move-with-constraint", *given.words[2:]])
+    def _adapt_move_to_version(self, place: Place, arguments: Arguments) -> Arguments:
+        """Return `arguments`, with a move of pcs before 0.11 as one that leaves a constraint."""
+        if arguments.words[:2] != ["resource", "move"]:
+            return arguments
+        if self._is_old and arguments.words[3:]:
+            return replace(
+                arguments, words=["resource", "move-with-constraint", *arguments.words[2:]]
+            )
         self.unchecked.append(f"{place}: before pcs 0.11, this move leaves a constraint behind")
-        return given
+        return arguments
 
-    def _crm(self, place: Place, call: shell.Call) -> None:
+    def _read_crm(self, place: Place, call: shell.Call) -> None:
+        """Add the steps for a `call` of crm, from its here-document or else from its words."""
         command = call.command
-        words = ["crm", *map(_for_crmsh, command.words[1:])]
-        own = crm_text.statements(command.document, command.document_line)
-        for one in own or [crm_text.Statement({place.line: " ".join(words)}, False)]:
-            for step in self._crmsh.steps(self._file, [one]):
-                if any(map(_is_unknown, one.text.split())):
-                    self._refuse(step.place, "this command of crmsh", _why_unknown([one.text]))
-                elif self._is_taken(step.place, step.label, call):
+        words = ["crm", *map(_quote_for_crmsh, command.words[1:])]
+        in_document = crm_text.statements(command.document, command.document_line)
+        for statement in in_document or [crm_text.Statement({place.line: " ".join(words)}, False)]:
+            for step in self._crmsh.steps(self._file, [statement]):
+                if any(map(_is_unknown, statement.text.split())):
+                    self._refuse(
+                        step.place, "this command of crmsh", _why_unknown([statement.text])
+                    )
+                elif self._take_branch(step.place, step.label, call):
                     self._pushes.add(step)
 
-    def _tool(self, place: Place, call: shell.Call) -> None:
+    def _read_pacemaker_tool(self, place: Place, call: shell.Call) -> None:
+        """Add the step for a `call` of cibadmin, crm_attribute, crm_standby or crm_resource."""
         path, *words = call.command.words
         name = path.rpartition("/")[2]
         try:
-            given = options.parse(name, words)
-            if "xml-pipe" in given:
-                given["xml-text"] = call.command.document
-            if tool_calls.is_harmless(given) and UNKNOWN not in given["stray"]:
+            parsed = options.parse(name, words)
+            if "xml-pipe" in parsed:
+                parsed["xml-text"] = call.command.document
+            if tool_calls.is_harmless(parsed) and UNKNOWN not in parsed["stray"]:
                 return
-            name = f"{name} --{given['command']}".removesuffix(" --")
-            if tool_calls.ACTS.fullmatch(given["command"]):
+            name = f"{name} --{parsed['command']}".removesuffix(" --")
+            if tool_calls.ACTS.fullmatch(parsed["command"]):
                 self.unfollowed.append(Remark(place, " ".join([name, *words])))
                 self.unchecked.append(f"{place}: what `{name}` does to the running cluster")
-            elif self._is_taken(place, f"`{name}`", call):
-                self._require_known(given)
-                self._pushes.add(Step(place, f"`{name}`", tool_calls.change_of(name, given)))
+            elif self._take_branch(place, f"`{name}`", call):
+                self._require_known(parsed)
+                self._pushes.add(Step(place, f"`{name}`", tool_calls.change_of(name, parsed)))
         except NotUnderstood as error:
             self._refuse(place, f"`{name}`", str(error))
 
-    def _require_known(self, given: options.Options) -> None:
-        parameter = f"{given.get('set-parameter')}="
-        texts = (parameter * (key == "parameter-value") + text for key, text in given.items())
+    def _require_known(self, parsed: options.Options) -> None:
+        """Raise NotUnderstood if a value in `parsed` is unknown, or a CIB file may be meant."""
+        parameter = f"{parsed.get('set-parameter')}="
+        texts = (
+            parameter + text if key == "parameter-value" else text for key, text in parsed.items()
+        )
         if unknown := [*filter(_is_unknown, texts)]:
             raise NotUnderstood(_why_unknown(unknown))
         if self._has_copy:
             raise NotUnderstood("may change only a copy of the CIB; check that copy instead")
 
-    def _is_taken(self, place: Place, label: str, call: shell.Call) -> bool:
+    def _take_branch(self, place: Place, label: str, call: shell.Call) -> bool:
+        """Return whether `call` is in the first branch that changes something.
+
+        If not, refuse it.
+        """
         self._last_change = call.command
         if call.branch and self._taken.setdefault(*call.branch) != call.branch[1]:
             self._refuse(place, label, f"{GUESSED}, and only the first branch was read; {COLLECT}")
@@ -178,35 +200,40 @@ class Script:
         return True
 
     def _refuse(self, place: Place, label: str, why: str) -> None:
-        self._pushes.add(Step(place, label, partial(_raise, why)), in_cib=False)
+        """Add a step that reports the command `label` at `place` as not understood, for `why`."""
+        self._pushes.add(Step(place, label, partial(_raise_not_understood, why)), in_cib=False)
 
 
 def _is_unknown(word: str) -> bool:
+    """Return whether `word` has an open quote, or a value that matters and only a run gives."""
     return OPEN_QUOTE in word or (UNKNOWN in word and not MAY_BE_UNKNOWN.match(word))
 
 
 def _why_unknown(words: list[str]) -> str:
+    """Return the message for `words` with an open quote or an unknown value."""
     return "has an open quote; close it" if OPEN_QUOTE in "".join(words) else UNSET
 
 
-def _guessing(change: commands.Change, draft: Draft, given: Arguments) -> None:
-    """Follow a command that a run may skip, so that nobody knows whether pcs would refuse it."""
+def _apply_conditional(change: commands.Change, draft: Draft, arguments: Arguments) -> None:
+    """Apply a `change` that a run may skip, so that nobody knows whether pcs would refuse it."""
     try:
-        change(draft, given)
+        change(draft, arguments)
     except Repeated:
         raise NotUnderstood(f"{GUESSED}, and an earlier one was read; {COLLECT}") from None
 
 
-def _raise(why: str, _: Draft) -> None:
+def _raise_not_understood(why: str, _: Draft) -> None:
+    """Raise NotUnderstood with `why`. This is the step of a refused command."""
     raise NotUnderstood(why)
 
 
-def _for_crmsh(word: str) -> str:
+def _quote_for_crmsh(word: str) -> str:
+    """Return `word` with quotes around a value that has a space or `;`, as in `a="b c"`."""
     return re.sub(r'^([\w-]+)=([^"]*[ ;][^"]*)$', r'\1="\2"', word)
 
 
-def _continued(text: str) -> str:
-    """Put back the backslashes that a mail has lost. In a real script they are really missing."""
+def _restore_backslashes(text: str) -> str:
+    """Return `text` with the backslashes that a mail has lost. A real script really lacks them."""
     lines, in_command = text.split("\n"), False
     variables = {*re.findall(r"\$\{?!?(\w+)", text)}
     for number, line in enumerate(map(str.strip, lines)):

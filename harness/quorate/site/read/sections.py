@@ -37,11 +37,11 @@ class Directive:
         return f"{self.name} {self.value}".strip()
 
     def __getitem__(self, name: str) -> Directive:
-        """Return the last entry of a name, or a false one at the place of this section."""
+        """Return the last entry called `name`, or a false one at the place of this section."""
         return (self.all(name) or [Directive("", self.place)])[-1]
 
     def all(self, *names: str) -> list[Directive]:
-        """Return the entries of these names."""
+        """Return the direct entries that have one of `names`."""
         return [entry for entry in self.entries if entry.name.rstrip(":") in names]
 
     def walk(self, within: str = "") -> Iterator[tuple[str, Directive]]:
@@ -51,59 +51,69 @@ class Directive:
             yield from entry.walk(f"{within} {entry}".strip())
 
     def number(self, default: int) -> int:
-        """Return the value as a number."""
+        """Return the value as a number, or `default` if it is none."""
         return int(self.value) if re.fullmatch(r"[0-9]{1,18}", self.value) else default
 
 
 def has_wrong_address(entry: Directive) -> bool:
     """Return whether an entry has an IPv4 address with a number above 255, or with a netmask."""
-    found = re.search(r"(?<!\S)(\d{1,4}(?:\.\d{1,4}){3})(/|:|$)", entry.value)
-    return bool(found and (found[2] == "/" or max(map(int, found[1].split("."))) > 255))
+    address = re.search(r"(?<!\S)(\d{1,4}(?:\.\d{1,4}){3})(/|:|$)", entry.value)
+    return bool(address and (address[2] == "/" or max(map(int, address[1].split("."))) > 255))
 
 
 def parse(source: Source, unread: list[Remark]) -> Directive:
-    """Return a file as one section. Add to `unread` what makes no sense.
+    """Return the file `source` as one section. Add to `unread` the lines that make no sense.
 
     Raises:
         Unreadable: its sections are nested too deeply.
     """
-    opened, words, first = [Directive(source.kind, Place(source.name))], list[str](), 1
-    tokens = _of_corosync(source, unread) if source.kind == "corosync" else _of_drbd(source)
+    opened, words, first_line = [Directive(source.kind, Place(source.name))], list[str](), 1
+    tokens = _corosync_tokens(source, unread) if source.kind == "corosync" else _drbd_tokens(source)
     for line, token in tokens:
         if token not in ("{", "}", ";"):
-            first = first if words else line
+            first_line = first_line if words else line
             words.append(token)
             continue
-        value = " ".join(word.strip('"') for word in words[1:] if word[0] != "#")
-        entry = Directive("".join(words[:1]), Place(source.name, first), value)
-        entry.written, entry.is_ended = " ".join(words), token != "}"
-        opened[-1].entries += [entry] if words else []
+        entry = _make_entry(words, Place(source.name, first_line), is_ended=token != "}")
+        if words:
+            opened[-1].entries.append(entry)
         words.clear()
         if token == "{":
             entry.is_section = True
             opened.append(entry)
-        elif token == "}" and opened[1:]:
+        elif token == "}" and len(opened) > 1:
             opened.pop()
         elif token == "}":
             unread.append(Remark(Place(source.name, line), "this brace closes no section"))
-        if opened[DEEPEST:]:
+        if len(opened) > DEEPEST:
             raise Unreadable(f"more than {DEEPEST} sections are open in line {line}; close them")
     unread += [Remark(entry.place, "this section has no closing brace") for entry in opened[1:]]
-    unread += [Remark(Place(source.name, first), "this line has no end") for _ in words[:1]]
+    if words:
+        unread.append(Remark(Place(source.name, first_line), "this line has no end"))
     return opened[0]
 
 
-def _of_drbd(source: Source) -> Iterator[Token]:
-    """A backslash may continue a string in the next line."""
-    line, at = 1, 0
+def _make_entry(words: list[str], place: Place, *, is_ended: bool) -> Directive:
+    """Return the entry whose name is the first of `words`, and whose value is the rest."""
+    name = words[0] if words else ""
+    value = " ".join(word.strip('"') for word in words[1:] if word[0] != "#")
+    return Directive(name, place, value, written=" ".join(words), is_ended=is_ended)
+
+
+def _drbd_tokens(source: Source) -> Iterator[Token]:
+    """Yield the tokens of a DRBD file, without comments. A backslash may continue a string."""
+    line, offset = 1, 0
     for token in TOKEN.finditer(source.text):
-        line, at = line + source.text.count("\n", at, token.start()), token.start()
+        line, offset = line + source.text.count("\n", offset, token.start()), token.start()
         if token[0][0] != "#":
             yield line, token[0].replace("\\\n", "")
 
 
-def _of_corosync(source: Source, unread: list[Remark]) -> Iterator[Token]:
-    """Yield the tokens that DRBD's syntax would have. A colon stays in the name of a section."""
+def _corosync_tokens(source: Source, unread: list[Remark]) -> Iterator[Token]:
+    """Yield the tokens of a corosync.conf as DRBD's syntax would have them.
+
+    A colon stays in the name of a section. Lines that make no sense go to `unread`.
+    """
     for number, line in enumerate(source.text.split("\n"), start=1):
         code, comment, _ = line.partition("#")
         for before, brace in re.findall(r"([^{}]*)([{}]?)", code):

@@ -45,11 +45,11 @@ class Command:
 
 
 def commands(text: str) -> Iterator[Command]:
-    """Yield the commands of a script, with their words as they are written."""
+    """Yield the simple commands of the script `text`, with their words as they are written."""
     text += "\n"
-    at, line, redirect, row = 0, 1, "", [Command(1)]
-    while token := TOKEN.search(text, at):
-        command, at = row[-1], token.end()
+    offset, line, redirect, row = 0, 1, "", [Command(1)]
+    while token := TOKEN.search(text, offset):
+        command, offset = row[-1], token.end()
         if token["word"] and not redirect:
             command.line = command.line if command.words else line
             command.words.append(token[0])
@@ -58,87 +58,107 @@ def commands(text: str) -> Iterator[Command]:
         command.delimiter = token["document"] or command.delimiter
         redirect = redirect if token["space"] else token["redirect"]
         if token[0] == "\n":
-            at = _take_documents(row, text, at, line + 1)
-            yield from (one for one in row if one.words)
+            offset = _take_documents(row, text, offset, line + 1)
+            yield from (finished for finished in row if finished.words)
             row = []
-        line += text.count("\n", token.start(), at)
+        line += text.count("\n", token.start(), offset)
         if token["end"]:
             row.append(Command(line, after=token[0]))
-    yield from (one for one in row if one.words)
+    yield from (finished for finished in row if finished.words)
 
 
-def _take_documents(row: list[Command], text: str, at: int, line: int) -> int:
-    """Give a here-document to the last command of its pipeline. Return where it ends."""
-    for command in [one for one in row if one.delimiter]:
+def _take_documents(row: list[Command], text: str, offset: int, line: int) -> int:
+    """Give the commands in `row` their here-documents at `offset` of `text`; return their end.
+
+    A here-document goes to the last command of its pipeline.
+    """
+    for command in [command for command in row if command.delimiter]:
         word = command.delimiter.strip("'\"\\")
-        if end := re.compile(rf"^[ \t]*{word}[ \t]*\n", re.MULTILINE).search(text, at):
+        if end := re.compile(rf"^[ \t]*{word}[ \t]*\n", re.MULTILINE).search(text, offset):
             reader = row[-1] if row[-1].after == "|" else command
-            reader.document, reader.document_line = text[at : end.start()], line
-            reader.delimiter, at = command.delimiter, end.end()
-    return at
+            reader.document, reader.document_line = text[offset : end.start()], line
+            reader.delimiter, offset = command.delimiter, end.end()
+    return offset
 
 
 class Variables(dict[str, dict[str, str]]):
     """Each variable as an array. A plain one has the index 0."""
 
     def assign(self, word: str) -> None:
-        """Follow `NAME=VALUE`, `NAME+=VALUE`, `NAME[KEY]=VALUE` or `NAME=(VALUES)`."""
+        """Apply the `word` `NAME=VALUE`, `NAME+=VALUE`, `NAME[KEY]=VALUE` or `NAME=(VALUES)`."""
         left, _, value = word.partition("=")
         name, _, key = left.rstrip("+]").partition("[")
-        own = self[name] = {**self.get(name, {})}
+        array = self[name] = {**self.get(name, {})}
         if not value.startswith("("):
             key = self.text(key) or "0"
-            own[key] = (own.get(key, "") if left.endswith("+") else "") + self.text(value)
+            array[key] = (array.get(key, "") if left.endswith("+") else "") + self.text(value)
             return
-        items = self.words([item for one in commands(value[1:-1]) for item in one.words])
+        elements = self.words(
+            [element for command in commands(value[1:-1]) for element in command.words]
+        )
         if not left.endswith("+"):
-            own.clear()
-        for item in items:
-            keyed = re.fullmatch(r"\[(.+?)\]=(.*)", item)
-            own[keyed[1] if keyed else str(len(own))] = keyed[2] if keyed else item
+            array.clear()
+        for element in elements:
+            keyed = re.fullmatch(r"\[(.+?)\]=(.*)", element)
+            if keyed:
+                array[keyed[1]] = keyed[2]
+            else:
+                array[str(len(array))] = element
 
     def words(self, written: list[str]) -> list[str]:
-        """Return words as a program would get them."""
-        expanded = (self._expanded(one) for word in written for one in _choices(word))
+        """Return the `written` words as a program would get them: expanded, split and unquoted."""
+        expanded = (
+            self._expand_word(choice) for word in written for choice in _expand_braces(word)
+        )
         return [word for text in expanded for word in text.split(GAP) if word]
 
     def text(self, word: str) -> str:
-        """Return a word that is not split."""
-        return self._expanded(word).replace(GAP, " ")
+        """Return `word` expanded and unquoted, but not split."""
+        return self._expand_word(word).replace(GAP, " ")
 
     def document(self, command: Command) -> str:
-        """Return a command's here-document. No line moves."""
+        """Return the here-document of `command` with its variables filled in. No line moves."""
         if not command.delimiter.isidentifier():
             return command.document
-        lines = (IN_QUOTES.sub(self._in_quotes, one) for one in command.document.split("\n"))
+        lines = (
+            IN_QUOTES.sub(self._expand_in_quotes, line) for line in command.document.split("\n")
+        )
         return "\n".join(lines).replace(GAP, " ")
 
-    def _expanded(self, word: str) -> str:
-        if len(text := PIECE.sub(self._piece, word)) > LONGEST:
+    def _expand_word(self, word: str) -> str:
+        """Return `word` expanded and unquoted, with `GAP` where a shell would split it."""
+        if len(text := PIECE.sub(self._expand_piece, word)) > LONGEST:
             raise Unreadable(f"a word has over {LONGEST} characters; use `pcs cluster cib`")
         return text
 
-    def _piece(self, found: re.Match[str]) -> str:
-        text = found[0]
-        if len(text) == 1 or text[0] in "<{":  # a lost quote, or a placeholder
-            return UNKNOWN + (OPEN_QUOTE if len(text) == 1 else "")
+    def _expand_piece(self, piece: re.Match[str]) -> str:
+        """Return the text for a `piece` of a word: a quoted string, an escape or an expansion."""
+        text = piece[0]
+        if len(text) == 1:  # a lost quote
+            return UNKNOWN + OPEN_QUOTE
+        if text[0] in "<{":  # a placeholder
+            return UNKNOWN
         if text[0] == "'":
             return text[1:-1]
         if text[0] == '"':
-            return UNKNOWN if "{{" in text else IN_QUOTES.sub(self._in_quotes, text[1:-1])
-        return text[1].strip("\n") if text[0] == "\\" else re.sub(r"\s+", GAP, self._value(text))
+            return UNKNOWN if "{{" in text else IN_QUOTES.sub(self._expand_in_quotes, text[1:-1])
+        if text[0] == "\\":
+            return text[1].strip("\n")
+        return re.sub(r"\s+", GAP, self._expansion_value(text))
 
-    def _in_quotes(self, found: re.Match[str]) -> str:
-        return found[0][1].strip("\n") if found[0][0] == "\\" else self._value(found[0])
+    def _expand_in_quotes(self, piece: re.Match[str]) -> str:
+        """Return what an escape or an expansion inside double quotes stands for."""
+        return piece[0][1].strip("\n") if piece[0][0] == "\\" else self._expansion_value(piece[0])
 
-    def _value(self, text: str) -> str:
+    def _expansion_value(self, text: str) -> str:
+        """Return the value of the expansion `text`, as `${A:-b}` or `$(seq 3)`, or `UNKNOWN`."""
         if count := re.fullmatch(r"(?:\$\(|`)seq (?:(\d{1,3}) )?(\d{1,3})[)`]", text):
             return " ".join(map(str, range(int(count[1] or 1), int(count[2]) + 1)))
         if (keys := re.fullmatch(r"\$\{!(\w+)\[[@*]\]\}", text)) and keys[1] in self:
             return GAP.join(self[keys[1]])
-        if not (found := VARIABLE.fullmatch(text)):
+        if not (variable := VARIABLE.fullmatch(text)):
             return UNKNOWN
-        name, key, operator, default = found.groups("")
+        name, key, operator, default = variable.groups("")
         if not name.isidentifier():
             name, key = "@", name
         if key in ("@", "*") and name in self:
@@ -146,20 +166,22 @@ class Variables(dict[str, dict[str, str]]):
         value = self.get(name, {}).get(self.text(key) or "0")
         if not value and operator in ("-", "="):
             value = self.text(default)
-            self.update({name: {"0": value}} if operator == "=" else {})
+            if operator == "=":
+                self[name] = {"0": value}
         return UNKNOWN if value is None else value
 
 
-def _choices(word: str) -> list[str]:
-    """Expand one `{a,b}` or `{1..3}`."""
-    found = CHOICE.search(word)
-    if not found or re.search(r"""["']""", word):
+def _expand_braces(word: str) -> list[str]:
+    """Return the words for the first `{a,b}` or `{1..3}` in `word`. A later one is unknown."""
+    braces = CHOICE.search(word)
+    if not braces or re.search(r"""["']""", word):
         return [word]
-    if found[3]:
-        items = found[3].split(",")
+    if braces[3]:
+        choices = braces[3].split(",")
     else:
-        width = len(found[1]) if found[1].startswith("0") else 1
-        items = [f"{number:0{width}}" for number in range(int(found[1]), int(found[2]) + 1)]
+        width = len(braces[1]) if braces[1].startswith("0") else 1
+        choices = [f"{number:0{width}}" for number in range(int(braces[1]), int(braces[2]) + 1)]
     return [
-        word[: found.start()] + item + CHOICE.sub(UNKNOWN, word[found.end() :]) for item in items
+        word[: braces.start()] + choice + CHOICE.sub(UNKNOWN, word[braces.end() :])
+        for choice in choices
     ]

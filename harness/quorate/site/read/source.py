@@ -71,18 +71,18 @@ class Source:
 
     @property
     def is_cut(self) -> bool:
-        """Whether something that counts is left out."""
+        """Whether the writer has left out something that counts for the check."""
         return any(gap.kind not in ("address", "wrap") for gap in self.gaps)
 
     def matches(self, pattern: str) -> Iterator[tuple[Place, re.Match[str]]]:
-        """Yield each line that matches, without its comment and the spaces around it."""
+        """Yield the place and match of each line that matches `pattern`, without its comment."""
         for number, line in enumerate(self.text.split("\n"), start=1):
-            if found := re.match(pattern, line.partition("#")[0].strip(), re.IGNORECASE):
-                yield Place(self.name, number), found
+            if match := re.match(pattern, line.partition("#")[0].strip(), re.IGNORECASE):
+                yield Place(self.name, number), match
 
 
 def is_run(name: str, text: str) -> bool:
-    """Return whether a shell gets the file as it is."""
+    """Return whether the file `name` with `text` is a script that a shell gets as it is."""
     return text.startswith("#!") or name.endswith(".sh")
 
 
@@ -92,11 +92,11 @@ def is_installed(name: str, text: str) -> bool:
 
 
 def typeset_lines(name: str, data: bytes) -> Iterator[Remark]:
-    """Yield each line with a typographic character outside of comments and strings."""
+    """Yield a remark on each line of `data` with a typographic quote, dash or space in its code."""
     text = "" if data.isascii() else text_of(data)
     for number, line in enumerate(text.split("\n"), start=1):
-        if found := re.search("|".join(TYPESET | CURLY), FREE_TEXT.sub("", line)):
-            yield Remark(Place(name, number), unicodedata.name(found[0][0]).lower())
+        if character := re.search("|".join(TYPESET | CURLY), FREE_TEXT.sub("", line)):
+            yield Remark(Place(name, number), unicodedata.name(character[0][0]).lower())
 
 
 def refused_encoding(data: bytes) -> str:
@@ -109,30 +109,36 @@ def refused_encoding(data: bytes) -> str:
 
 
 def decode(data: bytes, name: str = "") -> str:
-    """Return a file's text without what an editor or a terminal has added. No line moves."""
+    """Return `data` as text, without what an editor, a terminal or a mail has added to it.
+
+    No line moves.
+    """
     text = text_of(data)
     if any(control in text for control in CONTROLS):
         text = re.sub(r"(?<!\r)\r++\n|\r", "\n", ESCAPE.sub("", text.replace("\x1b[?2004l\r", "")))
     is_xml = '="' in text and text.lstrip().startswith("<")  # any quote may be in its values
     marks = TYPESET if is_run(name, text) else TYPESET | CURLY
-    for typeset, plain in () if text.isascii() or is_xml else marks.items():
-        text = re.sub(typeset, plain, text)
-    lines = len(re.findall(r"\S.*", text))
-    if 2 * len(NUMBER.findall(text)) > max(2, lines):
+    if not (text.isascii() or is_xml):
+        for typeset, plain in marks.items():
+            text = re.sub(typeset, plain, text)
+    line_count = len(re.findall(r"\S.*", text))
+    if 2 * len(NUMBER.findall(text)) > max(2, line_count):
         text = NUMBER.sub("", text)
     is_mail = not (is_xml or is_installed(name, text))
     if is_mail and text.count("=3D") > 2:  # quoted-printable
         text = text.replace("=3D", "=").replace("=20\n", "\n")
-        text = SOFT_BREAKS.sub(lambda cut: _in_one_line(cut[0]), text)
-    return QUOTATION.sub("", text) if _is_quoted(text, lines, is_mail=is_mail) else text
+        text = SOFT_BREAKS.sub(lambda cut: _join_soft_breaks(cut[0]), text)
+    return QUOTATION.sub("", text) if _is_quoted(text, line_count, is_mail=is_mail) else text
 
 
-def _is_quoted(text: str, lines: int, *, is_mail: bool) -> bool:
+def _is_quoted(text: str, line_count: int, *, is_mail: bool) -> bool:
+    """Return whether `text` is quoted with `>`: in most of its lines, or as a reply to a mail."""
     if not re.search("\n ?>", f"\n{text}"):
         return False
     is_reply = is_mail and QUOTED_LINES.search(f"\n{text}")
-    return bool(is_reply) or 2 * len(QUOTATION.findall(text)) > lines
+    return bool(is_reply) or 2 * len(QUOTATION.findall(text)) > line_count
 
 
-def _in_one_line(pieces: str) -> str:
+def _join_soft_breaks(pieces: str) -> str:
+    """Join the quoted-printable `pieces` into one line, and add an empty line for each break."""
     return pieces.replace("=\n", "") + "\n" * pieces.count("=\n")

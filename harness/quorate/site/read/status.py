@@ -69,74 +69,93 @@ BULLET = re.compile(r"[*\s]*")
 
 
 def troubles(source: Source) -> Iterator[Remark]:
-    """Yield what a CIB with its state would show too. Of several statuses, the last one counts."""
-    before, last = _summaries(source)
-    found = (*_said(source, TROUBLE), *_failures(source), *_unpromoted(source))
-    yield from (one for one in found if one.place.line >= last)
-    yield from (one for one in _said(source, WARNINGS) if one.place.line > before)
+    """Yield each trouble in the last status of `source` that a live CIB would show too."""
+    before, last = _last_two_summaries(source)
+    remarks = (
+        *_matching_remarks(source, TROUBLE),
+        *_failed_actions(source),
+        *_clones_without_promotion(source),
+    )
+    yield from (remark for remark in remarks if remark.place.line >= last)
+    yield from (
+        remark for remark in _matching_remarks(source, WARNINGS) if remark.place.line > before
+    )
 
 
 def lost_links(source: Source) -> Iterator[Remark]:
-    """Yield the links of Corosync that are down."""
-    return _said(source, LINK_TROUBLE)
+    """Yield a remark on each link of Corosync that `source` shows as down."""
+    return _matching_remarks(source, LINK_TROUBLE)
 
 
 def no_fence_device(source: Source) -> list[Remark]:
-    """Return the warning that Pacemaker starts nothing, if the last status has it."""
-    before, _ = _summaries(source)
-    return [one for one in _said(source, NO_DEVICE) if one.place.line > before][:1]
+    """Return the warning that there is no fence device, if the last status in `source` has it."""
+    before, _ = _last_two_summaries(source)
+    return [
+        remark for remark in _matching_remarks(source, NO_DEVICE) if remark.place.line > before
+    ][:1]
 
 
-def _lines(source: Source) -> list[str]:
+def _lines_without_bullets(source: Source) -> list[str]:
+    """Return the lines of `source` without their indents and leading stars."""
     return [BULLET.sub("", line, count=1).rstrip() for line in source.text.split("\n")]
 
 
-def _summaries(source: Source) -> list[int]:
-    """Return the lines of the last two summaries; 0 for one that is not there."""
-    lines = enumerate(_lines(source), start=1)
+def _last_two_summaries(source: Source) -> list[int]:
+    """Return the numbers of the last two `Current DC:` lines; 0 for one that is not there."""
+    lines = enumerate(_lines_without_bullets(source), start=1)
     return [0, 0, *(number for number, line in lines if line.startswith("Current DC:"))][-2:]
 
 
-def _said(source: Source, patterns: Mapping[str, str]) -> Iterator[Remark]:
-    lines = _lines(source)
+def _matching_remarks(source: Source, patterns: Mapping[str, str]) -> Iterator[Remark]:
+    """Yield a remark for each line that matches a key of `patterns`. The value is its template."""
+    lines = _lines_without_bullets(source)
     for pattern, text in patterns.items():
-        for number, found in enumerate(map(re.compile(pattern).match, lines), start=1):
-            if found:
-                yield Remark(Place(source.name, number), text.format(*found.groups()))
+        for number, match in enumerate(map(re.compile(pattern).match, lines), start=1):
+            if match:
+                yield Remark(Place(source.name, number), text.format(*match.groups()))
 
 
-def _failures(source: Source) -> Iterator[Remark]:
-    lines = _lines(source)
-    for at, line in enumerate(lines):
-        if found := FAILED.match(line):
-            resource, action, node = filter(None, found.groups())
-            reason = _reason(_with_rest(line[found.end() :], lines[at + 1 : at + 5]))
+def _failed_actions(source: Source) -> Iterator[Remark]:
+    """Yield a remark on each failed action in `source`, with its reason."""
+    lines = _lines_without_bullets(source)
+    for index, line in enumerate(lines):
+        if failure := FAILED.match(line):
+            resource, action, node = filter(None, failure.groups())
+            reason = _failure_reason(
+                _join_wrapped_rest(line[failure.end() :], lines[index + 1 : index + 5])
+            )
             text = f"{resource}: its {action} has failed on {node}{reason}"
-            yield Remark(Place(source.name, at + 1), text)
+            yield Remark(Place(source.name, index + 1), text)
 
 
-def _with_rest(text: str, following: list[str]) -> str:
-    """crm_mon itself breaks these lines, and so does a mail."""
+def _join_wrapped_rest(text: str, following: list[str]) -> str:
+    """Return `text`, the rest of a failed action's line, with the `following` lines of it.
+
+    crm_mon itself breaks these lines, and so does a mail.
+    """
     for line in following:
         if not line or FAILED.match(line) or re.search(r"\dms$|/>$", text):
             break
         text += f" {line}"
-    return " " * text.startswith(("returned", "could")) + text[: 4 * LONGEST]
+    space = " " if text.startswith(("returned", "could")) else ""
+    return space + text[: 4 * LONGEST]
 
 
-def _reason(text: str) -> str:
+def _failure_reason(text: str) -> str:
+    """Return ": " and the result and exit reason in `text`, with secrets masked; or ""."""
     matches = filter(None, (re.search(pattern, text) for pattern in REASONS))
-    said = ("".join(found.groups("")).strip(". ") for found in matches)
-    reason = "; ".join(one for one in said if one not in ("", "none"))
+    parts = ("".join(match.groups("")).strip(". ") for match in matches)
+    reason = "; ".join(part for part in parts if part not in ("", "none"))
     return f": {masked_log(html.unescape(reason))[:LONGEST]}" if reason else ""
 
 
-def _unpromoted(source: Source) -> Iterator[Remark]:
-    lines = _lines(source)
-    for at, line in enumerate(lines):
-        if found := PROMOTABLE.match(line):
-            members = " ".join(takewhile(MEMBER.match, lines[at + 1 : at + 33]))
+def _clones_without_promotion(source: Source) -> Iterator[Remark]:
+    """Yield a remark on each promotable clone that runs, but is promoted on no node."""
+    lines = _lines_without_bullets(source)
+    for index, line in enumerate(lines):
+        if clone := PROMOTABLE.match(line):
+            members = " ".join(takewhile(MEMBER.match, lines[index + 1 : index + 33]))
             runs, leads = (re.search(rf"\b({role})s?\b", members) for role in ROLES)
             if runs and not leads:
-                text = f"{found[1] or found[2]} is promoted on no node"
-                yield Remark(Place(source.name, at + 1), text)
+                text = f"{clone[1] or clone[2]} is promoted on no node"
+                yield Remark(Place(source.name, index + 1), text)

@@ -53,7 +53,7 @@ class FoundFile(NamedTuple):
 
     @property
     def is_special(self) -> bool:
-        """Whether it is a pipe, a device or a broken link that lies in a folder."""
+        """Whether the file is a pipe, a device or a broken link that lies in a folder."""
         return bool(self.inner and self.path and not os.path.isfile(self.path))  # noqa: PTH113
 
 
@@ -71,7 +71,7 @@ class Walk:
     _entries: Counter[Path] = field(default_factory=Counter)
 
     def through(self, path: Path) -> None:
-        """Visit a file, or those in a folder or an archive. Links to folders are followed.
+        """Visit the file `path`, or those in that folder or archive. Links to folders are followed.
 
         Raises:
             InputError: the path is not there, or there is too much to unpack.
@@ -79,7 +79,7 @@ class Walk:
         if not os.path.exists(path):  # noqa: PTH110  it raises no error
             raise InputError(f"{path}: not found; name a file, a folder or an archive")
         if not path.is_dir():
-            self._on_disk(path, "")
+            self._visit_on_disk(path, "")
             return
         walked = os.walk(
             path, onerror=lambda error: self.damaged.append(str(error)), followlinks=True
@@ -87,7 +87,7 @@ class Walk:
         for folder, below, names in walked:
             below[:] = [name for name in sorted(below) if self._may_enter(Path(folder, name), path)]
             for file in (Path(folder, name) for name in sorted(names)):
-                self._on_disk(file, str(file.relative_to(path)))
+                self._visit_on_disk(file, str(file.relative_to(path)))
 
     def _may_enter(self, folder: Path, top: Path) -> bool:
         """Return whether to walk through `folder`, which is below `top`. If not, say why."""
@@ -112,53 +112,61 @@ class Walk:
 
     @contextmanager
     def unpacked(self, file: FoundFile) -> Iterator[IO[bytes]]:
-        """Open a file, which may be packed with gzip, bzip2 or xz."""
+        """Open `file` for reading, and unpack it if it is packed with gzip, bzip2 or xz."""
         with file.open() as stream:
             if unpack := PACKED.get(Path(file.name).suffix):
-                stream = io.BufferedReader(_Counted(unpack(stream), partial(self._add, file.name)))  # noqa: PLW2901
-            yield stream
+                count = partial(self._count_unpacked, file.name)
+                yield io.BufferedReader(_Counted(unpack(stream), count))
+            else:
+                yield stream
 
     @contextmanager
     def noting_damage(self, name: str) -> Iterator[None]:
-        """Go on if a file cannot be read."""
+        """Note in `damaged` that the block cannot read the file `name`, and go on."""
         try:
             yield
         except (*DAMAGE, zipfile.BadZipFile) as error:
             why = getattr(error, "strerror", None) or str(error).partition("\n")[0].rstrip(":")
             self.damaged.append(f"{name}: cannot be read ({why}); copy it again")
 
-    def _on_disk(self, path: Path, inner: str) -> None:
+    def _visit_on_disk(self, path: Path, inner: str) -> None:
+        """Visit the file or archive at `path`. `inner` is its name within the named folder."""
         with self.noting_damage(str(path)):
             changed_s = path.stat().st_mtime if os.path.exists(path) else 0  # noqa: PTH110
-            self._enter(FoundFile(str(path), inner, changed_s, lambda: path.open("rb"), path), 1)
+            self._visit_or_unpack(
+                FoundFile(str(path), inner, changed_s, lambda: path.open("rb"), path), 1
+            )
 
-    def _enter(self, file: FoundFile, depth: int) -> None:
+    def _visit_or_unpack(self, file: FoundFile, depth: int) -> None:
+        """Visit `file`, or each of its members if it is an archive. `depth` counts the nesting."""
         if file.is_special or not ARCHIVE.search(file.name):
             self.visit(file)
             return
         if depth > DEEPEST:
             raise InputError(f"{file.name}: is within {DEEPEST} other archives; unpack those first")
         self.progress(f"unpacking {file.name}")
-        members = self._of_zip if file.name.lower().endswith(".zip") else self._of_tar
-        with _seekable(file) as stream:
+        members = self._zip_members if file.name.lower().endswith(".zip") else self._tar_members
+        with _open_seekable(file) as stream:
             for name, at_s, opener in members(file.name, stream):
                 inner, changed_s = name.removeprefix("./"), min(at_s or time.time(), time.time())
                 member = FoundFile(f"{file.name}/{inner}", inner, max(changed_s, 0), opener)
                 with self.noting_damage(member.name):
-                    self._enter(member, depth + 1)
+                    self._visit_or_unpack(member, depth + 1)
 
-    def _of_zip(self, name: str, stream: IO[bytes]) -> Iterator[_Member]:
+    def _zip_members(self, name: str, stream: IO[bytes]) -> Iterator[_Member]:
+        """Yield the name, the time 0 and an opener for each file of the zip archive in `stream`."""
         with zipfile.ZipFile(stream) as archive:
             entries = [entry for entry in archive.infolist() if not entry.is_dir()]
-            self._add(name, sum(entry.file_size for entry in entries), len(entries))
+            self._count_unpacked(name, sum(entry.file_size for entry in entries), len(entries))
             for entry in entries:
                 yield entry.filename, 0, partial(archive.open, entry)
 
-    def _of_tar(self, name: str, stream: IO[bytes]) -> Iterator[_Member]:
+    def _tar_members(self, name: str, stream: IO[bytes]) -> Iterator[_Member]:
+        """Yield the name, the time and an opener for each file of the tar archive in `stream`."""
         with tarfile.open(fileobj=stream) as archive:
             while member := archive.next():
                 archive.members.clear()  # type: ignore[attr-defined]  # it would keep them all
-                self._add(name, member.size, 1)
+                self._count_unpacked(name, member.size, 1)
                 if member.isfile():
                     opener = cast("Callable[[], IO[bytes]]", partial(archive.extractfile, member))
                     yield member.name, member.mtime, opener
@@ -166,7 +174,10 @@ class Walk:
                     self._note_link(name, member)
 
     def _note_link(self, archive: str, link: tarfile.TarInfo) -> None:
-        """Name a link. One that stands for a folder outside of the `archive` may be a node's."""
+        """Report `link` as not read.
+
+        One that leads to a folder outside `archive` may be a node's.
+        """
         inner = link.name.removeprefix("./")
         leads_out = link.issym() and link.linkname.startswith(("/", "../"))
         if leads_out and inner.count("/") <= 1 and not Path(inner).suffix:
@@ -175,7 +186,11 @@ class Walk:
         elif not KERNEL_LINK.search(inner):
             self.leave_out(f"{archive}/{inner} (link)", LINK_IN_ARCHIVE)
 
-    def _add(self, name: str, size: int, files: int = 0) -> None:
+    def _count_unpacked(self, name: str, size: int, files: int = 0) -> None:
+        """Count `size` bytes and `files` of the archive `name`.
+
+        Raise InputError above the limits.
+        """
         self._bytes, self._files = self._bytes + size, self._files + files
         if self._bytes > MOST_BYTES or self._files > MOST_FILES:
             limit = f"{MOST_BYTES >> 30} GiB or {MOST_FILES:,} files"
@@ -186,22 +201,27 @@ _Member = tuple[str, float, Callable[[], IO[bytes]]]
 
 
 class _Counted(io.RawIOBase):
-    """A packed file does not state its size, so that is counted while it is read."""
+    """A stream that reports the size of each read. A packed file does not state its size."""
 
     def __init__(self, stream: io.BufferedIOBase, count: Callable[[int], None]) -> None:
         self._stream, self._count = stream, count
 
     def readable(self) -> bool:
+        """Return True, as `io.BufferedReader` requires."""
         return True
 
     def readinto(self, buffer: Any) -> int:
+        """Fill `buffer` from the stream, and report and return the number of bytes."""
         self._count(size := self._stream.readinto1(buffer))
         return size
 
 
 @contextmanager
-def _seekable(file: FoundFile) -> Iterator[IO[bytes]]:
-    """Copy an archive out of another one: each step back would unpack the outer one anew."""
+def _open_seekable(file: FoundFile) -> Iterator[IO[bytes]]:
+    """Open `file`, as a temporary copy if it is in an archive.
+
+    Each step back would else unpack the outer archive anew.
+    """
     with file.open() as stream:
         if file.path:
             yield stream

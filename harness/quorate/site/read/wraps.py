@@ -38,43 +38,51 @@ ARROW = re.compile(r"(?<=\S)[ \t]++<++(?:-{2,}+(?:[ \t].*)?$|(?:-|=++) +\S.*)", 
 """A remark with which the writer points at a line."""
 
 
-def joined(text: str) -> tuple[str, list[int]]:
-    """Return a text with its statements in one piece, and the lines that were guessed to go on."""
+def join_wrapped_lines(text: str) -> tuple[str, list[int]]:
+    """Return `text` with its statements in one piece, and the numbers of the lines so joined."""
     lines = ARROW.sub("", text).split("\n")
-    numbers = sorted({*_of_tags(lines), *_of_commands(lines), *_of_sections(lines)})
+    numbers = sorted({*_join_tags(lines), *_join_commands(lines), *_join_sections(lines)})
     return "\n".join(lines), numbers
 
 
-def _of_commands(lines: list[str]) -> Iterator[int]:
-    """Put a backslash at the end of each line of crmsh or pcs that goes on."""
+def _join_commands(lines: list[str]) -> Iterator[int]:
+    """End each wrapped line of crmsh or pcs with a backslash, and yield the next line's number."""
     names = {word for line in lines if CRM.match(line) for word in line.split()[1:3]}
     names.update(re.findall(r"\bcreate +(\S+)", "\n".join(lines)))
     statement = ""
-    for at, line in enumerate(lines):
-        prompt, before = PROMPT.match(line), lines[at - 1].rstrip()
-        own = line[prompt.end() if prompt else 0 :].strip()
-        is_open = statement.count('"') % 2 and '"' in "".join(lines[at : at + 3])
+    for index, line in enumerate(lines):
+        prompt, before = PROMPT.match(line), lines[index - 1].rstrip()
+        content = line[prompt.end() if prompt else 0 :].strip()
+        is_open = statement.count('"') % 2 and '"' in "".join(lines[index : index + 3])
         is_broken = is_open or CUT.search(before)
-        if PCS.match(own) or (CRM.match(own) and not prose.is_sentence(own)):
-            statement = own
-        elif prompt or not (statement and own) or _is_foreign(own):
+        if PCS.match(content) or (CRM.match(content) and not prose.is_sentence(content)):
+            statement = content
+        elif prompt or not (statement and content) or _is_foreign(content):
             statement = ""
-        elif before.endswith("\\") or (CERTAIN.match(own) and not is_broken):
-            statement = f"{statement} {own}"[-LONGEST:]
-        elif is_broken or _goes_on(before, own, names):
-            lines[at - 1], lines[at] = _continued(before, own, "" if is_open else " ")
-            statement = f"{statement} {own}"[-LONGEST:]
-            yield at + 1
+        elif before.endswith("\\") or (CERTAIN.match(content) and not is_broken):
+            statement = f"{statement} {content}"[-LONGEST:]
+        elif is_broken or _continues_statement(before, content, names):
+            lines[index - 1], lines[index] = _with_backslash(
+                before, content, "" if is_open else " "
+            )
+            statement = f"{statement} {content}"[-LONGEST:]
+            yield index + 1
         else:
             statement = ""
 
 
 def _is_foreign(line: str) -> bool:
-    return any(one.match(line) for one in (BEGIN, OMISSION, prose.FENCE, prose.LOG, COMMENT))
+    """Return whether `line` begins something else: a configuration, a log, a comment or a gap."""
+    return any(
+        pattern.match(line) for pattern in (BEGIN, OMISSION, prose.FENCE, prose.LOG, COMMENT)
+    )
 
 
-def _goes_on(before: str, line: str, names: set[str]) -> bool:
-    """A bare word goes on only if it is a name of the cluster: it may be the writer's own."""
+def _continues_statement(before: str, line: str, names: set[str]) -> bool:
+    """Return whether `line` is the rest of the statement `before`. `names` are the cluster's ids.
+
+    A bare word goes on only if it is a name of the cluster: it may be the writer's own.
+    """
     if prose.is_sentence(line):
         return False
     words, is_prose = line.rstrip("\\").split(), re.search(r"[.?!,]$", line)
@@ -83,47 +91,58 @@ def _goes_on(before: str, line: str, names: set[str]) -> bool:
     return len(f"{before} {words[0]}") > NARROWEST and {*words} <= names
 
 
-def _continued(before: str, line: str, space: str) -> tuple[str, str]:
-    """A word that was cut in two goes to the second line as a whole."""
+def _with_backslash(before: str, line: str, space: str) -> tuple[str, str]:
+    """Return the lines `before` and `line`, joined by `space` and a backslash.
+
+    A word that was cut in two goes to the second line as a whole.
+    """
     if CUT.search(before):
         start, _, piece = before.rpartition(" ")
         return f"{start} \\", f" {piece}{line}"
     return f"{before}{space}\\", f" {line}"
 
 
-def _of_sections(lines: list[str]) -> Iterator[int]:
-    """Move the rest of a comment or a string of Corosync's or DRBD's files to its line."""
+def _join_sections(lines: list[str]) -> Iterator[int]:
+    """Move each wrapped comment or string in braces back; yield the emptied line's number."""
     depth, first, length = 0, 0, 0
-    for at, line in enumerate(lines):
-        code, comment = _apart(lines[first])
-        is_long = length + 1 + len("".join(line.split()[:1])) > NARROWEST
-        is_open = code.count('"') % 2 and '"' in "".join(lines[at : at + 6])
+    for index, line in enumerate(lines):
+        code, comment = _split_code_and_comment(lines[first])
+        first_word = line.split()[0] if line.strip() else ""
+        is_long = length + 1 + len(first_word) > NARROWEST
+        is_open = code.count('"') % 2 and '"' in "".join(lines[index : index + 6])
         is_rest = is_open or CUT.search(lines[first]) or (comment and not IN_BRACES.match(line))
         length = len(line)
         if depth and is_long and is_rest and line.strip() and not OMISSION.match(line):
             space = "" if CUT.search(lines[first]) else " "
-            lines[first], lines[at] = lines[first].rstrip() + space + line.strip(), ""
-            yield at + 1
+            lines[first], lines[index] = lines[first].rstrip() + space + line.strip(), ""
+            yield index + 1
         else:
-            first, code = at, _apart(line)[0]
+            first, code = index, _split_code_and_comment(line)[0]
             if depth or BRACES.match(line):
                 depth = max(0, depth + code.count("{") - code.count("}"))
 
 
-def _of_tags(lines: list[str]) -> Iterator[int]:
-    """Move the rest of a tag to its line. Only a break within a value may have changed it."""
+def _join_tags(lines: list[str]) -> Iterator[int]:
+    """Move the rest of each XML tag back to its line.
+
+    Yield the numbers of breaks within a value.
+    """
     first = 0
-    for at, line in enumerate(lines):
+    for index, line in enumerate(lines):
         begun = lines[first].rstrip()
-        is_open = at > first and len(begun) < LONGEST and OPEN_TAG.search(begun)
+        is_open = index > first and len(begun) < LONGEST and OPEN_TAG.search(begun)
         if is_open and line.strip() and line.lstrip()[0] != "<" and not OMISSION.match(line):
-            lines[first], lines[at] = begun + ("" if CUT.search(begun) else " ") + line.strip(), ""
-            yield from [at + 1] if begun.count('"') % 2 and CUT.search(begun) else []
+            lines[first], lines[index] = (
+                begun + ("" if CUT.search(begun) else " ") + line.strip(),
+                "",
+            )
+            if begun.count('"') % 2 and CUT.search(begun):
+                yield index + 1
         else:
-            first = at
+            first = index
 
 
-def _apart(line: str) -> tuple[str, str]:
+def _split_code_and_comment(line: str) -> tuple[str, str]:
     """Return the code of a line without its whole strings, and its comment."""
     code, mark, comment = re.sub(r'"[^"]*"', "", line).partition("#")
     return code, mark + comment

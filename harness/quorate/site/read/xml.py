@@ -13,13 +13,13 @@ FROM_FILE = "quorate-file"
 
 
 def parse_all(source: Source) -> list[Element]:
-    """Return the top elements, at least one. No entity is expanded, and no other file is read.
+    """Return the top elements of `source`, at least one. No entity or other file is read.
 
     Raises:
         Unreadable: it is damaged.
     """
     prolog = r"^[^<]+|<\?xml[^>]*>|<!DOCTYPE[^[>]*>"
-    text = re.sub(prolog, lambda found: "\n" * found[0].count("\n"), source.text)
+    text = re.sub(prolog, lambda match: "\n" * match[0].count("\n"), source.text)
     if "<!ENTITY" in text:
         raise Unreadable("it defines entities; save it again with cibadmin or virsh")
     parser = etree.XMLParser(resolve_entities=False, remove_comments=True, remove_pis=True)
@@ -31,42 +31,44 @@ def parse_all(source: Source) -> list[Element]:
         ) from None
     if not len(tops):
         raise Unreadable("the XML is cut off; save it again")
-    for top in (found := [*tops]):
+    elements = list(tops)
+    for top in elements:
         top.tail = None
         tops.remove(top)
-    return found
+    return elements
 
 
 def place_of(file: str, element: Element) -> Place:
-    """Return the line of an element."""
+    """Return the place of `element`: its line in `file`, or in the file that it came from."""
     return Place(element.get(FROM_FILE, file), getattr(element, "sourceline", None) or 1)
 
 
 class Guest:
-    """The definition of a guest."""
+    """libvirt's definition of a VM, with its name, disks and networks."""
 
     def __init__(self, source: Source) -> None:
         self.root, self.file = parse_all(source)[0], source.name
         self.name, self.place = self.root.findtext("name") or "", self.at(self.root)
-        self.disks = {
-            one.get("dev") or one.get("file") or "": self.at(one)
-            for disk in self.root.iterfind("devices/disk")
-            for one in disk.iterfind("source")
-            if disk.get("device", "disk") == "disk"
-        }
+        self.disks: dict[str, Place] = {}
+        for disk in self.root.iterfind("devices/disk"):
+            if disk.get("device", "disk") == "disk":
+                for backing in disk.iterfind("source"):
+                    self.disks[backing.get("dev") or backing.get("file") or ""] = self.at(backing)
         sources = self.root.iterfind("devices/interface/source")
-        self.networks = [one.get("network") or one.get("bridge") or "" for one in sources]
+        self.networks = [
+            interface.get("network") or interface.get("bridge") or "" for interface in sources
+        ]
 
     def at(self, element: Element) -> Place:
-        """Return the line of an element."""
+        """Return the file and line of `element`."""
         return place_of(self.file, element)
 
     @property
     def memory_mib(self) -> int:
-        """The memory that it takes, at which its balloon holds it; 0 if the file does not say."""
+        """The memory at which its balloon holds the VM; 0 if the file does not say."""
         return guest_memory.taken_mib(self.root)
 
     @property
     def maximum_mib(self) -> int:
-        """The memory that it boots with; 0 if the file does not say."""
+        """The memory that the VM boots with; 0 if the file does not say."""
         return guest_memory.boot_mib(self.root)

@@ -30,91 +30,103 @@ class Profile(NamedTuple):
 
 def steps(facts: Facts) -> Iterator[Step]:
     """Yield the steps of NetworkManager and of the network scripts."""
-    profiles = [_keyfile(facts, own) for own in _files(facts, "keyfile")]
-    profiles += (_ifcfg(facts, own) for own in _files(facts, "ifcfg"))
-    named = {key: one for one in profiles for key in (*one.names, one.uuid) if key}
+    profiles = [_read_keyfile(facts, file) for file in _files_without_backups(facts, "keyfile")]
+    profiles += (_read_ifcfg(facts, file) for file in _files_without_backups(facts, "ifcfg"))
+    named = {key: profile for profile in profiles for key in (*profile.names, profile.uuid) if key}
 
     def device(key: str) -> str:
+        """Return the interface of the profile with the name or UUID `key`, or else `key`."""
         return named[key].names[0] if key in named and named[key].names else key
 
-    for one in profiles:
-        flaw = one.flaw or _not_started(one, named, profiles)
-        for name in one.names:
-            yield Step(one.place, name, flaw=flaw)
-            if one.master:
-                yield Step(one.place, device(one.master), name, flaw)
-            if one.parent:
-                yield Step(one.place, name, device(one.parent), flaw)
+    for profile in profiles:
+        flaw = profile.flaw or _autostart_flaw(profile, named, profiles)
+        for name in profile.names:
+            yield Step(profile.place, name, flaw=flaw)
+            if profile.master:
+                yield Step(profile.place, device(profile.master), name, flaw)
+            if profile.parent:
+                yield Step(profile.place, name, device(profile.parent), flaw)
 
 
-def _not_started(one: Profile, named: dict[str, Profile], profiles: list[Profile]) -> Flaw | None:
-    if not (one.by_hand and one.is_of_manager):
-        return one.by_hand
-    if one.master in named and named[one.master].starts_ports:
+def _autostart_flaw(
+    profile: Profile, named: dict[str, Profile], profiles: list[Profile]
+) -> Flaw | None:
+    """Return why a boot does not start `profile`, also not through its master; or None."""
+    if not (profile.by_hand and profile.is_of_manager):
+        return profile.by_hand
+    if profile.master in named and named[profile.master].starts_ports:
         return None
-    if any(named.get(port.master) is one and not port.by_hand for port in profiles):
-        return Flaw(f"{one.by_hand.text}, but its port may start it", is_sure=False)
-    return one.by_hand
+    if any(named.get(port.master) is profile and not port.by_hand for port in profiles):
+        return Flaw(f"{profile.by_hand.text}, but its port may start it", is_sure=False)
+    return profile.by_hand
 
 
-def _files(facts: Facts, program: str) -> list[Settings]:
-    return [own for name, own in facts.of(program).items() if not BACKUP.fullmatch(name)]
+def _files_without_backups(facts: Facts, program: str) -> list[Settings]:
+    """Return the files of `program`, without those whose name is that of a backup."""
+    return [file for name, file in facts.of(program).items() if not BACKUP.fullmatch(name)]
 
 
-def _names(facts: Facts, name: str, address: str) -> list[str]:
-    """A profile with a name and an address is for the card that has both."""
+def _interface_names(facts: Facts, name: str, address: str) -> list[str]:
+    """Return the interfaces that a profile with `name` and the MAC `address` is for.
+
+    A profile with a name and an address is for the card that has both.
+    """
     if address and facts.kind(name) in ("", "card"):
         return facts.cards(name or "*", address) or [f"{name} {address}".strip()]
-    return [name] * bool(name)
+    return [name] if name else []
 
 
-def _keyfile(facts: Facts, own: Settings) -> Profile:
-    name, parent = own.last("connection.interface-name"), own.last("vlan.parent")
-    address = own.last("ethernet.mac-address", "802-3-ethernet.mac-address")
-    names = _names(facts, name or (parent and f"{parent}.{own.last('vlan.id')}"), address)
+def _read_keyfile(facts: Facts, file: Settings) -> Profile:
+    """Return the profile in `file`, a keyfile of NetworkManager."""
+    name, parent = file.last("connection.interface-name"), file.last("vlan.parent")
+    address = file.last("ethernet.mac-address", "802-3-ethernet.mac-address")
+    names = _interface_names(
+        facts, name or (parent and f"{parent}.{file.last('vlan.id')}"), address
+    )
     flaw, by_hand = facts.unit_flaw("NetworkManager"), None
-    if not names and own.last("connection.type") in ("ethernet", "802-3-ethernet"):
+    if not names and file.last("connection.type") in ("ethernet", "802-3-ethernet"):
         names = facts.cards()
-        flaw = flaw or Flaw(f"it is not known which card {own.name} takes", is_sure=False)
-    if not re.match(r"\d*00 root ", own.last("mode")):
-        command = "chown root {0} && chmod 600 {0}".format(shlex.quote(own.name))
-        text = f"NetworkManager ignores {own.name}, because it is not for root alone"
+        flaw = flaw or Flaw(f"it is not known which card {file.name} takes", is_sure=False)
+    if not re.match(r"\d*00 root ", file.last("mode")):
+        command = "chown root {0} && chmod 600 {0}".format(shlex.quote(file.name))
+        text = f"NetworkManager ignores {file.name}, because it is not for root alone"
         flaw = flaw or Flaw(text, {"COMMAND": Code(command)})
-    if own.last("connection.autoconnect").lower() in NO:
-        by_hand = line_flaw(f"{own.name} has autoconnect off", "autoconnect=true", own.name)
+    if file.last("connection.autoconnect").lower() in NO:
+        by_hand = line_flaw(f"{file.name} has autoconnect off", "autoconnect=true", file.name)
     return Profile(
-        own.place,
+        file.place,
         names,
-        own.last("connection.uuid"),
-        own.last("connection.master", "connection.controller"),
+        file.last("connection.uuid"),
+        file.last("connection.master", "connection.controller"),
         parent,
-        own.last("connection.autoconnect-slaves", "connection.autoconnect-ports") in ("1", "true"),
+        file.last("connection.autoconnect-slaves", "connection.autoconnect-ports") in ("1", "true"),
         by_hand,
         flaw,
     )
 
 
-def _ifcfg(facts: Facts, own: Settings) -> Profile:
-    name, address = own.last("DEVICE"), own.last("HWADDR")
-    parent, by_hand = own.last("PHYSDEV"), None
+def _read_ifcfg(facts: Facts, file: Settings) -> Profile:
+    """Return the profile in `file`, an ifcfg file of Red Hat's network scripts."""
+    name, address = file.last("DEVICE"), file.last("HWADDR")
+    parent, by_hand = file.last("PHYSDEV"), None
     if parent and not name:
-        name = f"{parent}.{own.last('VLAN_ID')}"
+        name = f"{parent}.{file.last('VLAN_ID')}"
     if name == "?" or not (name or address):
-        name = PurePosixPath(own.name).name.removeprefix("ifcfg-")
-    if own.last("VLAN").lower() in ("yes", "true"):
+        name = PurePosixPath(file.name).name.removeprefix("ifcfg-")
+    if file.last("VLAN").lower() in ("yes", "true"):
         parent = parent or name.rpartition(".")[0]
-    if own.last("ONBOOT").lower() in NO:
-        by_hand = line_flaw(f"{own.name} has ONBOOT off", "ONBOOT=yes", own.name)
-    units = ("NetworkManager",) * (own.last("NM_CONTROLLED").lower() not in NO)
+    if file.last("ONBOOT").lower() in NO:
+        by_hand = line_flaw(f"{file.name} has ONBOOT off", "ONBOOT=yes", file.name)
+    units = [] if file.last("NM_CONTROLLED").lower() in NO else ["NetworkManager"]
     return Profile(
-        own.place,
-        _names(facts, name, address),
-        own.last("UUID"),
-        own.last("BRIDGE") or own.last("MASTER", "TEAM_MASTER"),
+        file.place,
+        _interface_names(facts, name, address),
+        file.last("UUID"),
+        file.last("BRIDGE") or file.last("MASTER", "TEAM_MASTER"),
         parent,
-        own.last("AUTOCONNECT_SLAVES").lower() in ("yes", "true"),
+        file.last("AUTOCONNECT_SLAVES").lower() in ("yes", "true"),
         # The script of a bond brings up each of its ports.
-        None if own.last("MASTER") and facts.starts("network") else by_hand,
+        None if file.last("MASTER") and facts.starts("network") else by_hand,
         facts.unit_flaw(*units, "network"),
         is_of_manager=facts.starts(*units),
     )
@@ -122,11 +134,11 @@ def _ifcfg(facts: Facts, own: Settings) -> Profile:
 
 def wicked(facts: Facts) -> Iterator[Step]:
     """Yield the steps of SUSE's ifcfg files. There the master names its ports."""
-    for own in _files(facts, "suse"):
-        name, flaw = PurePosixPath(own.name).name.removeprefix("ifcfg-"), facts.unit_flaw("wicked")
-        if own.last("STARTMODE") in ("", "manual", "off"):
-            text = f"{own.name} does not start it"
-            flaw = flaw or line_flaw(text, "STARTMODE=auto", own.name)
-        keys = {key for key, _ in own.pairs} - {"mode", "STARTMODE"}
-        ports = (port for key in sorted(keys) for port in own.last(key).split())
-        yield from (Step(own.place, name, port, flaw) for port in ("", *ports))
+    for file in _files_without_backups(facts, "suse"):
+        name, flaw = PurePosixPath(file.name).name.removeprefix("ifcfg-"), facts.unit_flaw("wicked")
+        if file.last("STARTMODE") in ("", "manual", "off"):
+            text = f"{file.name} does not start it"
+            flaw = flaw or line_flaw(text, "STARTMODE=auto", file.name)
+        keys = {key for key, _ in file.pairs} - {"mode", "STARTMODE"}
+        ports = (port for key in sorted(keys) for port in file.last(key).split())
+        yield from (Step(file.place, name, port, flaw) for port in ("", *ports))

@@ -10,75 +10,87 @@ from quorate.site.read.xml import Element
 UNTIL_REBOOT = ("reboot", "status")
 
 
-def set_attribute(draft: Draft, given: Options) -> None:
-    """`crm_attribute --update` and `--delete`. A value until the next boot is taken to last."""
-    section = given.get("section", "nodes" if "node" in given else "crm_config")
-    value = given["update"] if given["command"] == "update" else ""
-    if "utilization" in given:
-        assign(draft, node_of(draft, given), "utilization", given, value)
+def set_attribute(draft: Draft, options: Options) -> None:
+    """Apply `crm_attribute --update` or `--delete`.
+
+    A value until the next boot is taken to last.
+    """
+    section = options.get("section", "nodes" if "node" in options else "crm_config")
+    value = options["update"] if options["command"] == "update" else ""
+    if "utilization" in options:
+        assign_nvpair(draft, named_node(draft, options), "utilization", options, value)
     elif section in OPTIONS:
-        assign(draft, draft.section(section), OPTIONS[section], given, value)
+        assign_nvpair(draft, draft.section(section), OPTIONS[section], options, value)
         if section == "crm_config" and value:
-            draft.note_properties({given.get("name", ""): value})
+            draft.note_properties({options.get("name", ""): value})
     elif section in (*UNTIL_REBOOT, "forever", "nodes"):
-        node = node_of(draft, given)
+        node = named_node(draft, options)
         for state in draft.root.iterfind("status/node_state/transient_attributes"):
             if section in UNTIL_REBOOT and state.get("id") == node.get("id"):
-                assign(draft, state, "instance_attributes", given, "")
+                assign_nvpair(draft, state, "instance_attributes", options, "")
         if value or section not in UNTIL_REBOOT:
-            assign(draft, node, "instance_attributes", given, value)
+            assign_nvpair(draft, node, "instance_attributes", options, value)
     else:
         raise NotUnderstood("has a --type or --lifetime that is not read; use `cibadmin -Q`")
 
 
-def set_standby(draft: Draft, given: Options) -> None:
-    """`crm_standby`. Without a lifetime, it deletes the values of both."""
-    for section in ["forever", "reboot"] if given["command"] == "delete" else ["forever"]:
-        set_attribute(draft, {"section": section, **given, "name": "standby"})
+def set_standby(draft: Draft, options: Options) -> None:
+    """Apply `crm_standby`. Without a lifetime, a deletion removes the values of both lifetimes."""
+    for section in ["forever", "reboot"] if options["command"] == "delete" else ["forever"]:
+        set_attribute(draft, {"section": section, **options, "name": "standby"})
 
 
-def node_of(draft: Draft, given: Options) -> Element:
-    """Return the node that a call names."""
-    if not (name := given.get("node")):
+def named_node(draft: Draft, options: Options) -> Element:
+    """Return the element of the node that `--node` names."""
+    if not (name := options.get("node")):
         raise NotUnderstood("depends on the node that it is typed on; name it with --node")
-    known = {one.get("uname", "").lower(): one for one in draft.section("nodes")}
-    if name.lower() in known:
-        return known[name.lower()]
+    nodes_by_name = {node.get("uname", "").lower(): node for node in draft.section("nodes")}
+    if name.lower() in nodes_by_name:
+        return nodes_by_name[name.lower()]
     if "nodes" in draft.shown and name not in draft.by_id:  # a remote node is a resource
         raise NotUnderstood(f"names the node {quotable(name)}, which the cluster does not have")
     return draft.node(name)
 
 
-def pairs_of(owner: Element, tag: str, given: Options) -> list[Element]:
-    """Return the values in the sets `tag` of `owner` that a call means."""
-    sets = (one for one in owner.iterchildren(tag) if _fits(one, "id", given.get("set-name")))
-    pairs = (pair for one in sets for pair in one.iter("nvpair"))
-    return [one for one in pairs if all(_fits(one, key, given.get(key)) for key in ("name", "id"))]
+def matching_nvpairs(owner: Element, tag: str, options: Options) -> list[Element]:
+    """Return the nvpairs in the `tag` sets of `owner` that match --set-name, --name and --id."""
+    nvpairs = []
+    for value_set in owner.iterchildren(tag):
+        if not _attribute_matches(value_set, "id", options.get("set-name")):
+            continue
+        for nvpair in value_set.iter("nvpair"):
+            has_name = _attribute_matches(nvpair, "name", options.get("name"))
+            if has_name and _attribute_matches(nvpair, "id", options.get("id")):
+                nvpairs.append(nvpair)
+    return nvpairs
 
 
-def _fits(element: Element, key: str, wanted: str | None) -> bool:
-    """The text of crmsh or pcs shows few ids, so a missing one may be the wanted one."""
+def _attribute_matches(element: Element, key: str, wanted: str | None) -> bool:
+    """Return whether the attribute `key` is `wanted`, or one of the two is missing.
+
+    The text of crmsh or pcs shows few ids, so a missing one may be the wanted one.
+    """
     return wanted in (None, element.get(key, wanted))
 
 
-def assign(draft: Draft, owner: Element, tag: str, given: Options, value: str) -> None:
-    """Give the attribute of a call its `value`, or delete it if that is empty."""
-    if "name" not in given:
-        given = {**given, "name": draft.find(given.get("id", ""), ["nvpair"]).get("name", "")}
+def assign_nvpair(draft: Draft, owner: Element, tag: str, options: Options, value: str) -> None:
+    """Set the nvpair that `options` name in a `tag` set of `owner`. An empty `value` deletes it."""
+    if "name" not in options:
+        options = {**options, "name": draft.find(options.get("id", ""), ["nvpair"]).get("name", "")}
     if re.search(r"^value\+[+=]", value):
         raise NotUnderstood("adds to a value; write the sum out")
-    found = pairs_of(owner, tag, given)
-    if len(found) > 1:
+    nvpairs = matching_nvpairs(owner, tag, options)
+    if len(nvpairs) > 1:
         raise NotUnderstood("fits several values, so Pacemaker refuses it; add the id of one")
-    if found and value:
-        found[0].set("value", value)
-        draft.mark(found[0], draft.place.line)
-    elif found:
-        draft.remove(found[0])
-    elif value and (name := given.get("set-name")):
-        own = (
+    if nvpairs and value:
+        nvpairs[0].set("value", value)
+        draft.mark(nvpairs[0], draft.place.line)
+    elif nvpairs:
+        draft.remove(nvpairs[0])
+    elif value and (name := options.get("set-name")):
+        value_set = (
             draft.find(name, [tag]) if name in draft.by_id else draft.add(owner, tag, {"id": name})
         )
-        draft.fill(own, {given["name"]: value})
+        draft.fill(value_set, {options["name"]: value})
     elif value:
-        draft.update(owner, tag, {given["name"]: value})
+        draft.update(owner, tag, {options["name"]: value})

@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable
 from functools import partial
 
-from quorate.site.read.crm_commands import nest
+from quorate.site.read.crm_commands import nest_members
 from quorate.site.read.draft import Draft, NotUnderstood
 from quorate.site.read.pacemaker_tools import attributes, cibadmin, resources
 from quorate.site.read.pacemaker_tools.options import Options
@@ -29,24 +29,25 @@ ACTS = re.compile(r"fail|restart|force-.*|upgrade")
 """Commands that can disturb a cluster, and leave what is checked as it is."""
 
 
-def is_harmless(given: Options) -> bool:
-    """Return whether a call only asks, or only lets Pacemaker look again."""
-    return bool(HARMLESS.fullmatch(given["command"]) or {"help", "version"} & given.keys())
+def is_harmless(options: Options) -> bool:
+    """Return whether a call with `options` only queries, or only lets Pacemaker look again."""
+    return bool(HARMLESS.fullmatch(options["command"]) or {"help", "version"} & options.keys())
 
 
-def change_of(name: str, given: Options) -> Callable[[Draft], None]:
+def change_of(name: str, options: Options) -> Callable[[Draft], None]:
     """Return what the call `name`, such as `cibadmin --delete`, does to a draft.
 
     Raises:
         NotUnderstood: that cannot be told.
     """
-    if given["stray"]:
+    if options["stray"]:
         raise NotUnderstood("has a word that belongs to no option; put its value in quotes")
-    if name not in CHANGES or {"pattern", "promotion", "recursive", "element"} & given.keys():
+    if name not in CHANGES or {"pattern", "promotion", "recursive", "element"} & options.keys():
         raise NotUnderstood("is not read; use the output of `cibadmin -Q`")
-    return partial(_apply, name, given)
+    return partial(_apply_call, name, options)
 
 
-def _apply(name: str, given: Options, draft: Draft) -> None:
-    nest(draft)
-    CHANGES[name](draft, given)
+def _apply_call(name: str, options: Options, draft: Draft) -> None:
+    """Change `draft` as the call `name` with `options` changes a CIB."""
+    nest_members(draft)
+    CHANGES[name](draft, options)

@@ -14,10 +14,10 @@ SCOPES = {*edits.SECTIONS.values(), "rsc_defaults", "op_defaults", "fencing-topo
 WAY_OUT = "use the output of `cibadmin -Q`"
 
 
-def create(draft: Draft, given: Options) -> None:
-    """`--create`."""
-    new, section = _xml(draft, given), _scope(draft, given)
-    if given.get("scope") not in SCOPES:
+def create(draft: Draft, options: Options) -> None:
+    """Apply `cibadmin --create`: add the call's XML to the section of `--scope`."""
+    new, section = _parse_xml_text(draft, options), _section_of_scope(draft, options)
+    if options.get("scope") not in SCOPES:
         raise NotUnderstood("names no section; add --scope")
     elements = [*new] if new.tag == section.tag else [new]
     ids = [element.get("id", "") for element in elements if element.tag not in REFERENCES]
@@ -25,47 +25,51 @@ def create(draft: Draft, given: Options) -> None:
         if name in draft.by_id or ids.count(name) > 1:
             raise Repeated(name, "creates an id a second time; Pacemaker refuses it")
     for element in elements:
-        _put(draft, section, element)
+        _append_element(draft, section, element)
 
 
-def modify(draft: Draft, given: Options) -> None:
-    """`--modify`, which keeps all that the XML does not name."""
-    new, section = _xml(draft, given), _scope(draft, given)
-    is_new = "allow-create" in given and new.get("id", "") not in {"", *draft.by_id}
-    if is_new and given.get("scope") in SCOPES:
-        _put(draft, section, new)
+def modify(draft: Draft, options: Options) -> None:
+    """Apply `cibadmin --modify`, which keeps all that the call's XML does not name."""
+    new, section = _parse_xml_text(draft, options), _section_of_scope(draft, options)
+    is_new = "allow-create" in options and new.get("id", "") not in {"", *draft.by_id}
+    if is_new and options.get("scope") in SCOPES:
+        _append_element(draft, section, new)
     else:
-        _merge(draft, _existing(draft, section, new), new)
+        _merge_element(draft, _find_existing(draft, section, new), new)
 
 
-def _merge(draft: Draft, old: Element, new: Element) -> None:
+def _merge_element(draft: Draft, old: Element, new: Element) -> None:
+    """Merge the attributes and children of `new` into `old`, recursively."""
     if any("++" in str(value) or "+=" in str(value) for value in new.attrib.values()):
         raise NotUnderstood("adds to a value; write the sum out")
     old.attrib.update({str(name): str(value) for name, value in new.attrib.items()})
     draft.mark(old, draft.place.line)
     for child in [*new]:
-        alike = [*old.iterchildren(child.tag)]
-        if same := [one for one in alike if child.get("id") in (None, one.get("id"))]:
-            _merge(draft, same[0], child)
-        elif all(one.get("id") or _is_other_operation(one, child) for one in alike):
-            _put(draft, old, child)
+        same_tag = [*old.iterchildren(child.tag)]
+        if same_id := [
+            sibling for sibling in same_tag if child.get("id") in (None, sibling.get("id"))
+        ]:
+            _merge_element(draft, same_id[0], child)
+        elif all(sibling.get("id") or _is_other_operation(sibling, child) for sibling in same_tag):
+            _append_element(draft, old, child)
         else:
             raise NotUnderstood(f"names ids that the text of crmsh or pcs lacks; {WAY_OUT}")
 
 
-def _is_other_operation(one: Element, new: Element) -> bool:
-    return new.tag == "op" and name_of(one) != name_of(new)
+def _is_other_operation(old: Element, new: Element) -> bool:
+    """Return whether `new` is an <op> with another name than `old`."""
+    return new.tag == "op" and name_of(old) != name_of(new)
 
 
-def replace(draft: Draft, given: Options) -> None:
-    """`--replace` of a section or of one element."""
-    new = _xml(draft, given, may_have_xpath=True)
+def replace(draft: Draft, options: Options) -> None:
+    """Apply `cibadmin --replace` to a section or to one element."""
+    new = _parse_xml_text(draft, options, may_have_xpath=True)
     if new.tag in ("cib", "configuration"):
         raise NotUnderstood("replaces the whole configuration; check that XML instead")
-    if "xpath" not in given:
-        old = _existing(draft, _scope(draft, given), new)
-    elif found := _at_xpath(draft, given["xpath"]):
-        old = found[0]
+    if "xpath" not in options:
+        old = _find_existing(draft, _section_of_scope(draft, options), new)
+    elif matches := _elements_at_xpath(draft, options["xpath"]):
+        old = matches[0]
     else:
         raise NotUnderstood("has an XPath that finds nothing; Pacemaker refuses it")
     old.addnext(new)
@@ -73,64 +77,76 @@ def replace(draft: Draft, given: Options) -> None:
     _mark_all(draft, new)
 
 
-def delete(draft: Draft, given: Options) -> None:
-    """`--delete` and `--delete-all`. To delete what is not there is no error."""
-    if "xpath" in given:
-        found = _at_xpath(draft, given["xpath"])
+def delete(draft: Draft, options: Options) -> None:
+    """Apply `cibadmin --delete` or `--delete-all`. To delete what is not there is no error."""
+    if "xpath" in options:
+        matches = _elements_at_xpath(draft, options["xpath"])
     else:
-        wanted, section = _xml(draft, given), _scope(draft, given)
-        named = section.iterdescendants(wanted.tag)
-        found = [one for one in named if {*wanted.attrib.items()} <= {*one.attrib.items()}]
-        if not found and wanted.tag not in edits.SECTIONS:  # only the CIB has all ids
-            _existing(draft, section, wanted)
-    for one in found if given["command"] == "delete-all" else found[:1]:
-        draft.deleted.add(one.get("id", ""))
-        draft.remove(one)
+        wanted, section = _parse_xml_text(draft, options), _section_of_scope(draft, options)
+        same_tag = section.iterdescendants(wanted.tag)
+        attributes = set(wanted.attrib.items())
+        matches = [element for element in same_tag if attributes <= set(element.attrib.items())]
+        if not matches and wanted.tag not in edits.SECTIONS:  # only the CIB has all ids
+            _find_existing(draft, section, wanted)
+    if options["command"] != "delete-all":
+        matches = matches[:1]
+    for element in matches:
+        draft.deleted.add(element.get("id", ""))
+        draft.remove(element)
 
 
-def _at_xpath(draft: Draft, path: str) -> list[Element]:
+def _elements_at_xpath(draft: Draft, path: str) -> list[Element]:
+    """Return the elements of `draft` that the XPath `path` selects."""
     try:
-        found = etree.ElementTree(draft.root).xpath(path)
+        result = etree.ElementTree(draft.root).xpath(path)
     except etree.XPathError:
         raise NotUnderstood("has an XPath that is not valid") from None
-    elements = [one for one in found if isinstance(one, Element)] if isinstance(found, list) else []
+    elements = []
+    if isinstance(result, list):
+        elements = [match for match in result if isinstance(match, Element)]
     if not elements and draft.root.get("epoch") is None:
         raise NotUnderstood(f"has an XPath that finds nothing in these files; {WAY_OUT}")
     return elements
 
 
-def _xml(draft: Draft, given: Options, *, may_have_xpath: bool = False) -> Element:
-    if ("xpath" in given and not may_have_xpath) or not given.get("xml-text"):
+def _parse_xml_text(draft: Draft, options: Options, *, may_have_xpath: bool = False) -> Element:
+    """Return the element in `--xml-text`. Raise NotUnderstood if Pacemaker would refuse it."""
+    if ("xpath" in options and not may_have_xpath) or not options.get("xml-text"):
         raise NotUnderstood(f"is not read with a file, a pipe or --xpath; {WAY_OUT}")
     try:
-        [top] = xml.parse_all(Source(draft.place.file, "cib", given["xml-text"]))
+        [top] = xml.parse_all(Source(draft.place.file, "cib", options["xml-text"]))
     except Unreadable:
         raise NotUnderstood("has damaged XML") from None
-    for _, why in () if given["command"].startswith("delete") else cib_schema.refusals(top):
-        raise NotUnderstood(f"is refused: {why}")
+    if not options["command"].startswith("delete"):
+        for _, reason in cib_schema.refusals(top):
+            raise NotUnderstood(f"is refused: {reason}")
     return top
 
 
-def _scope(draft: Draft, given: Options) -> Element:
-    scope = given.get("scope", "configuration")
+def _section_of_scope(draft: Draft, options: Options) -> Element:
+    """Return the section that `--scope` names, or the whole CIB."""
+    scope = options.get("scope", "configuration")
     if scope not in (*SCOPES, "configuration"):
         raise NotUnderstood(f"has a --scope that is not read; {WAY_OUT}")
     return draft.section(scope) if scope in SCOPES else draft.root
 
 
-def _existing(draft: Draft, section: Element, wanted: Element) -> Element:
-    for one in section.iter(wanted.tag):
-        if wanted.get("id") in (None, one.get("id")):
-            return one
+def _find_existing(draft: Draft, section: Element, wanted: Element) -> Element:
+    """Return the element in `section` with the tag and id of `wanted`, or raise NotUnderstood."""
+    for element in section.iter(wanted.tag):
+        if wanted.get("id") in (None, element.get("id")):
+            return element
     draft.find(wanted.get("id", ""), [wanted.tag])
     raise NotUnderstood("names something outside of its --scope")
 
 
-def _put(draft: Draft, parent: Element, new: Element) -> None:
+def _append_element(draft: Draft, parent: Element, new: Element) -> None:
+    """Append `new` to `parent`, and note its ids and its line."""
     parent.append(new)
     _mark_all(draft, new)
 
 
 def _mark_all(draft: Draft, top: Element) -> None:
-    for one in top.iter("*"):
-        draft.mark(one, draft.place.line)
+    """Note the id and the current line for `top` and each element below."""
+    for element in top.iter("*"):
+        draft.mark(element, draft.place.line)

@@ -9,12 +9,13 @@ from quorate.site.read.draft import NotUnderstood
 Options = dict[str, str]
 """By their first name. "command" is the last one that says what to do."""
 COMMON = "help,h,?,help-all version,$ verbose,V output-as= output-to= text-fancy"
-OF_ATTRIBUTES = """query,G,get-value update,v,attr-value= delete,D,delete-attr
+ATTRIBUTE_OPTIONS = """query,G,get-value update,v,attr-value= delete,D,delete-attr
     | quiet,q,Q node,N,U,node-uname,uname= section,lifetime,l,type,t= id,i,attr-id="""
 SPELLINGS = {
-    "crm_standby": OF_ATTRIBUTES,
-    "crm_attribute": f"""list-options,L= {OF_ATTRIBUTES} name,n,attr-name= pattern,P= promotion,p
-        set-name,s= default,d= utilization,z inhibit-policy-engine,! all,a score wait,W=""",
+    "crm_standby": ATTRIBUTE_OPTIONS,
+    "crm_attribute": f"""list-options,L= {ATTRIBUTE_OPTIONS} name,n,attr-name= pattern,P=
+        promotion,p set-name,s= default,d= utilization,z inhibit-policy-engine,!
+        all,a score wait,W=""",
     "crm_resource": """set-parameter,p= delete-parameter,d= move,M,migrate ban,B delete,D
         clear,U,un-move,un-migrate set-property,S= fail,F restart force-demote force-stop
         force-start force-promote force-check cleanup,C refresh,R,reprobe,P wait digests validate
@@ -43,16 +44,34 @@ def parse(tool: str, words: Sequence[str]) -> Options:
         NotUnderstood: no version of `tool` takes them.
     """
     commands, others = SPELLINGS[tool].split("|")
-    names, short, long = dict[str, str](), "", []
-    for spelling in f"{commands} {others} {COMMON}".split():
-        own, has_value = spelling.rstrip("=").split(","), spelling.endswith("=")
-        names |= dict.fromkeys(own, own[0])
-        short += "".join(one + ":" * has_value for one in own if len(one) == 1)
-        long += [one + "=" * has_value for one in own if len(one) > 1]
+    first_names, short, long = _getopt_tables(f"{commands} {others} {COMMON}")
+    plain_words = [OPTIONAL_VALUE.sub(r"\1", word) for word in words]
     try:
-        found, stray = gnu_getopt([OPTIONAL_VALUE.sub(r"\1", one) for one in words], short, long)
+        flags, stray = gnu_getopt(plain_words, short, long)
     except GetoptError:
         raise NotUnderstood("has an option that is unknown, or that lacks its value") from None
-    given = [(names[flag.lstrip("-")], value) for flag, value in found]
-    verbs = [name for name, _ in given if name in re.findall(r"[\w-]+", commands)]
-    return {**dict(given), "command": "".join(verbs[-1:]), "stray": " ".join(stray)}
+    command_names = re.findall(r"[\w-]+", commands)
+    options, command = {}, ""
+    for flag, value in flags:
+        name = first_names[flag.lstrip("-")]
+        options[name] = value
+        if name in command_names:
+            command = name
+    return {**options, "command": command, "stray": " ".join(stray)}
+
+
+def _getopt_tables(spellings: str) -> tuple[dict[str, str], str, list[str]]:
+    """Return the first name of each option in `spellings`, and getopt's short and long options.
+
+    `node,N=` gives `{"node": "node", "N": "node"}`, `"N:"` and `["node="]`.
+    """
+    first_names, short, long = {}, "", []
+    for spelling in spellings.split():
+        names, has_value = spelling.rstrip("=").split(","), spelling.endswith("=")
+        for name in names:
+            first_names[name] = names[0]
+            if len(name) == 1:
+                short += f"{name}:" if has_value else name
+            else:
+                long.append(f"{name}=" if has_value else name)
+    return first_names, short, long

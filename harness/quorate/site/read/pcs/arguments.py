@@ -30,17 +30,17 @@ class Arguments:
     flags: dict[str, str]
 
     @classmethod
-    def of(cls, written: Sequence[str]) -> Arguments:
-        """Take the flags out of a command, wherever they are."""
-        words, flags, waiting = list[str](), {}, iter(written)
-        for word in waiting:
-            found = re.fullmatch(r"--([\w-]+)(?:=(.*))?|-([fuph])(.*)", word)
+    def of(cls, command: Sequence[str]) -> Arguments:
+        """Split the words of `command` into plain words and flags, wherever the flags stand."""
+        words, flags, remaining = list[str](), {}, iter(command)
+        for word in remaining:
+            flag = re.fullmatch(r"--([\w-]+)(?:=(.*))?|-([fuph])(.*)", word)
             if word == "--":
-                words += waiting
-            elif found:
-                name, value = found[1] or found[3], found[2] or found[4] or ""
+                words += remaining
+            elif flag:
+                name, value = flag[1] or flag[3], flag[2] or flag[4] or ""
                 name = "disabled" if name == "disable" else name  # pcs takes it for short
-                flags[name] = value or (next(waiting, "") if WITH_VALUE.fullmatch(name) else "")
+                flags[name] = value or (next(remaining, "") if WITH_VALUE.fullmatch(name) else "")
                 if word in AS_KEYWORD and "create" in words:
                     words.append(name)
             else:
@@ -49,51 +49,57 @@ class Arguments:
 
     @property
     def has_unknown_flag(self) -> bool:
-        """Whether it has a flag that no version of pcs takes for a change."""
-        return not all(WITH_VALUE.fullmatch(one) or SWITCH.fullmatch(one) for one in self.flags)
+        """Whether the command has a flag that no version of pcs takes for a change."""
+        return not all(WITH_VALUE.fullmatch(flag) or SWITCH.fullmatch(flag) for flag in self.flags)
 
 
-def pairs(words: Iterable[str]) -> dict[str, str]:
-    """Return settings by name."""
-    names, found = apart(words)
-    if names:
+def parse_settings(words: Iterable[str]) -> dict[str, str]:
+    """Return the `name=value` words as a dictionary. Raise NotUnderstood for any other word."""
+    plain_words, settings = split_words_and_settings(words)
+    if plain_words:
         raise NotUnderstood("has a word where `name=value` must be")
-    return found
+    return settings
 
 
-def apart(words: Iterable[str]) -> tuple[list[str], dict[str, str]]:
-    """Return the plain words, and the settings."""
+def split_words_and_settings(words: Iterable[str]) -> tuple[list[str], dict[str, str]]:
+    """Return the `words` without `=`, and the `name=value` words as a dictionary."""
     parts = [word.partition("=") for word in words]
     plain = [name for name, sign, _ in parts if not sign]
     return plain, {name: value for name, sign, value in parts if sign}
 
 
-def clauses(words: Iterable[str], *keywords: str) -> list[tuple[str, list[str]]]:
-    """Return each keyword with the words after it. The first clause has no keyword."""
-    found: list[tuple[str, list[str]]] = [("", [])]
+def split_clauses(words: Iterable[str], *keywords: str) -> list[tuple[str, list[str]]]:
+    """Split `words` at `keywords`, and return each keyword with the words after it.
+
+    The first clause has no keyword: `a=1 meta b=2` gives `[("", ["a=1"]), ("meta", ["b=2"])]`.
+    """
+    parts: list[tuple[str, list[str]]] = [("", [])]
     for word in words:
         if word in keywords:
-            found.append((word, []))
+            parts.append((word, []))
         else:
-            found[-1][1].append(word)
-    return found
+            parts[-1][1].append(word)
+    return parts
 
 
-def headed(words: Iterable[str]) -> list[tuple[str, dict[str, str]]]:
+def group_settings_by_name(words: Iterable[str]) -> list[tuple[str, dict[str, str]]]:
     """Return each plain word with the settings after it, as in `start timeout=9 stop timeout=9`."""
-    found: list[tuple[str, dict[str, str]]] = []
+    groups: list[tuple[str, dict[str, str]]] = []
     for word in words:
         if "=" not in word:
-            found.append((word, {}))
-        elif found:
-            found[-1][1].update(pairs([word]))
+            groups.append((word, {}))
+        elif groups:
+            groups[-1][1].update(parse_settings([word]))
         else:
             raise NotUnderstood("has a setting where a name must be")
-    return found
+    return groups
 
 
 def valid_id(word: str) -> str:
-    """Return a word that may be an id. Findings quote ids, so no setting may pass for one."""
+    """Return `word` if it may be an id, or raise NotUnderstood.
+
+    Findings quote ids, so no setting may pass for one.
+    """
     if not re.fullmatch(r"\w[\w.:-]*", word):
         raise NotUnderstood("has no valid id or name")
     return word

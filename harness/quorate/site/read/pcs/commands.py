@@ -9,7 +9,7 @@ from quorate.site.read.pcs import cluster, constraints, operations, resources
 from quorate.site.read.pcs.arguments import Arguments
 
 Change = Callable[[Draft, Arguments], object]
-OF_RESOURCES: dict[str, Change] = {
+RESOURCE_CHANGES: dict[str, Change] = {
     "create": resources.create,
     "update": resources.update,
     "remove": resources.delete,
@@ -18,12 +18,12 @@ OF_RESOURCES: dict[str, Change] = {
     "op add": operations.op_add,
     "add_operation": operations.op_add,
     "op remove": operations.op_remove,
-    "defaults": partial(cluster.defaults, "rsc_defaults"),
-    "rsc defaults": partial(cluster.defaults, "rsc_defaults"),
-    "op defaults": partial(cluster.defaults, "op_defaults"),
+    "defaults": partial(cluster.set_defaults, "rsc_defaults"),
+    "rsc defaults": partial(cluster.set_defaults, "rsc_defaults"),
+    "op defaults": partial(cluster.set_defaults, "op_defaults"),
     "defaults set remove": resources.delete,
     "op defaults set remove": resources.delete,
-    "group add": resources.group,
+    "group add": resources.add_to_group,
     "group remove": resources.ungroup,
     "ungroup": resources.ungroup,
     "unclone": resources.unclone,
@@ -38,32 +38,36 @@ OF_RESOURCES: dict[str, Change] = {
 }
 OUTSIDE_CIB: dict[str, Change] = {
     "cluster setup": cluster.setup,
-    "cluster config update": cluster.configure,
+    "cluster config update": cluster.update_config,
     "cluster node add": cluster.add_nodes,
     "cluster node remove": cluster.remove_nodes,
     "cluster link add": cluster.add_link,
-    "quorum update": cluster.quorum,
-    "quorum device add": cluster.device,
-    "quorum device update": cluster.device,
+    "quorum update": cluster.update_quorum,
+    "quorum device add": cluster.set_quorum_device,
+    "quorum device update": cluster.set_quorum_device,
     "quorum device remove": partial(cluster.remove_section, "quorum device"),
     "quorum device heuristics remove": partial(cluster.remove_section, "quorum device heuristics"),
     "stonith sbd enable": cluster.enable_sbd,
     "stonith sbd disable": cluster.disable_sbd,
 }
 CHANGES: dict[str, Change] = {
-    **{f"{of} {name}": one for of in ("resource", "stonith") for name, one in OF_RESOURCES.items()},
+    **{
+        f"{noun} {name}": change
+        for noun in ("resource", "stonith")
+        for name, change in RESOURCE_CHANGES.items()
+    },
     **OUTSIDE_CIB,
     "stonith create": resources.create_device,
     "stonith level add": cluster.add_level,
     "stonith level remove": cluster.remove_levels,
     "stonith level clear": cluster.remove_levels,
-    "constraint location": constraints.location,
-    "constraint order": constraints.order,
-    "constraint colocation add": constraints.colocation,
-    "constraint ticket add": constraints.ticket,
-    "constraint rule add": constraints.rule_add,
+    "constraint location": constraints.add_location,
+    "constraint order": constraints.add_order,
+    "constraint colocation add": constraints.add_colocation,
+    "constraint ticket add": constraints.add_ticket,
+    "constraint rule add": constraints.add_rule_to_location,
     **{
-        f"constraint {kind} set": partial(constraints.with_sets, kind)
+        f"constraint {kind} set": partial(constraints.add_set_constraint, kind)
         for kind in ("order", "colocation", "ticket")
     },
     "constraint remove": resources.delete,
@@ -74,17 +78,17 @@ CHANGES: dict[str, Change] = {
     "constraint ticket remove": partial(constraints.remove_pair, "ticket"),
     "property set": cluster.set_property,
     "property unset": cluster.unset_property,
-    "node attribute": partial(cluster.node_values, "instance_attributes"),
-    "node utilization": partial(cluster.node_values, "utilization"),
+    "node attribute": partial(cluster.set_node_values, "instance_attributes"),
+    "node utilization": partial(cluster.set_node_values, "utilization"),
     **{
-        f"{of} {verb}": partial(cluster.node_mode, verb)
-        for of in ("node", "cluster")
+        f"{noun} {verb}": partial(cluster.set_node_mode, verb)
+        for noun in ("node", "cluster")
         for verb in ("standby", "unstandby", "maintenance", "unmaintenance")
     },
-    "tag create": cluster.tag,
-    "tag update": cluster.tag,
+    "tag create": cluster.set_tag,
+    "tag update": cluster.set_tag,
     "tag remove": resources.delete,
-    "alert create": cluster.alert,
+    "alert create": cluster.create_alert,
     "alert remove": resources.delete,
 }
 """`delete` is another word for `remove`."""
@@ -106,33 +110,42 @@ NO_CHANGE = re.compile(
 KEYWORDS = {word for name in CHANGES for word in name.split()}
 
 
-def look_up(given: Arguments) -> tuple[str, Change | None, Arguments]:
-    """Return a command's name for messages, what it changes, and its own arguments."""
-    if {"help", "h", "simulate"} & {*given.flags} or NO_CHANGE.match(" ".join(given.words)):
-        return "", None, given
-    words = ["remove" if word == "delete" else word for word in given.words[:5]]
+def look_up(arguments: Arguments) -> tuple[str, Change | None, Arguments]:
+    """Return a pcs command's label for messages, the function that applies it, and its arguments.
+
+    The function is None if the command changes nothing.
+    """
+    if {"help", "h", "simulate"} & {*arguments.flags} or NO_CHANGE.match(" ".join(arguments.words)):
+        return "", None, arguments
+    words = ["remove" if word == "delete" else word for word in arguments.words[:5]]
     for length in range(len(words), 1, -1):
         if change := CHANGES.get(name := " ".join(words[:length])):
-            rest = Arguments(given.words[length:], given.flags)
-            return f"`pcs {name}`", _unknown_flag if given.has_unknown_flag else change, rest
+            rest = Arguments(arguments.words[length:], arguments.flags)
+            return (
+                f"`pcs {name}`",
+                _refuse_unknown_flag if arguments.has_unknown_flag else change,
+                rest,
+            )
     known = [word for word in words[:1] if word in KEYWORDS]
-    return f"`{' '.join(['pcs', *known])} …`", _unknown, given
+    return f"`{' '.join(['pcs', *known])} …`", _refuse_unknown_command, arguments
 
 
-def is_known_change(given: Arguments) -> bool:
-    """Return whether `given` begins with the name of a command that changes a configuration."""
-    return look_up(given)[1] not in (None, _unknown)
+def is_known_change(arguments: Arguments) -> bool:
+    """Return whether `arguments` begin with the name of a command that changes a configuration."""
+    return look_up(arguments)[1] not in (None, _refuse_unknown_command)
 
 
 def is_in_cib(label: str) -> bool:
-    """Return whether a push of the CIB decides what becomes of a command."""
+    """Return whether the command with `label` changes the CIB, so that a push can undo it."""
     name = label.strip("`").removeprefix("pcs ")
     return name in CHANGES and name not in OUTSIDE_CIB
 
 
-def _unknown(_: Draft, __: Arguments) -> None:
+def _refuse_unknown_command(_: Draft, __: Arguments) -> None:
+    """Raise NotUnderstood for a command that is not in `CHANGES`."""
     raise NotUnderstood("is not understood; if pcs takes it, check the output of `pcs cluster cib`")
 
 
-def _unknown_flag(_: Draft, __: Arguments) -> None:
+def _refuse_unknown_flag(_: Draft, __: Arguments) -> None:
+    """Raise NotUnderstood for a command with a flag that pcs does not know."""
     raise NotUnderstood("has an option with `--` that pcs does not know")

@@ -6,7 +6,7 @@ from functools import partial
 from typing import NamedTuple
 
 from quorate.site.read.draft import Draft, NotUnderstood
-from quorate.site.read.pcs.expressions import add_expression, words_of
+from quorate.site.read.pcs.expressions import add_expression, split_expression
 from quorate.site.read.xml import Element
 
 ID = re.compile(r" ?\(id: ?([^\s()]*)\)")
@@ -32,71 +32,72 @@ class Line(NamedTuple):
     """What follows the label."""
 
 
-def lines(text: str) -> Iterator[Line]:
-    """Yield the lines, with those joined that a mail or a narrow terminal has broken."""
-    joined: list[tuple[int, str]] = []
+def parse_lines(text: str) -> Iterator[Line]:
+    """Yield each `Line` of `text`. Lines that a mail or a narrow terminal has broken are joined."""
+    whole_lines: list[tuple[int, str]] = []
     for number, line in enumerate(text.expandtabs().split("\n"), start=1):
-        if not (own := line.strip()) or own.startswith("#"):
+        if not (content := line.strip()) or content.startswith("#"):
             continue
-        if joined and _goes_on(joined[-1][1], own):
-            first, begin = joined.pop()
-            joined.append((first, begin + ("" if begin.endswith("-") else " ") + own))
+        if whole_lines and _continues_line(whole_lines[-1][1], content):
+            first, begin = whole_lines.pop()
+            whole_lines.append((first, begin + ("" if begin.endswith("-") else " ") + content))
         else:
-            joined.append((number, line.rstrip()))
-    for number, line in joined:
-        own, ids = ID.sub("", line).strip(), ID.findall(line)
+            whole_lines.append((number, line.rstrip()))
+    for number, line in whole_lines:
+        content, ids = ID.sub("", line).strip(), ID.findall(line)
         name = ids[-1] if ids else ""
-        found = LABEL.match(own)
-        label, rest = (found[1], own[found.end() :]) if found else ("", own)
-        yield Line(number, len(line) - len(line.lstrip()), own, name, label, rest)
+        labelled = LABEL.match(content)
+        label, rest = (labelled[1], content[labelled.end() :]) if labelled else ("", content)
+        yield Line(number, len(line) - len(line.lstrip()), content, name, label, rest)
 
 
-def _goes_on(before: str, line: str) -> bool:
+def _continues_line(before: str, line: str) -> bool:
+    """Return whether `line` is the wrapped rest of the line `before`."""
     if LABEL.match(line) or len(before) > 4000:
         return False
     if before.lstrip().startswith("Description:"):
         return "=" not in line
-    outside = re.sub(r'="[^"]*"|=[^\s")]+', "=", before)
+    without_values = re.sub(r'="[^"]*"|=[^\s")]+', "=", before)
     is_cut = (
         len(before) > 38
         and before.endswith("-")
         and not ("=" in before.split()[-1] and re.match(r"[\w-]+=", line))
     )
-    return bool(is_cut or BEGINS_MIDWAY.match(line) or ENDS_MIDWAY.search(outside))
+    return bool(is_cut or BEGINS_MIDWAY.match(line) or ENDS_MIDWAY.search(without_values))
 
 
-def settings(text: str) -> dict[str, str]:
+def settings_in_line(text: str) -> dict[str, str]:
     """Return the pairs of `a=1 b="2 3"` or `a: 1`. pcs 0.9 puts no quotes around spaces."""
     if single := re.fullmatch(r"([a-z#][\w#.-]*|\w+_\w+):(?: +(.*))?", text):
         return {single[1]: single[2] or ""}
-    found: dict[str, str] = {}
+    settings: dict[str, str] = {}
     for pair in PAIR.finditer(text):
         if pair[1]:
-            found[pair[1]] = (pair[2] or "").replace('\\"', '"') or pair[3] or pair[4] or ""
-        elif found:
-            found[next(reversed(found))] += f" {pair[0]}"
+            settings[pair[1]] = (pair[2] or "").replace('\\"', '"') or pair[3] or pair[4] or ""
+        elif settings:
+            settings[next(reversed(settings))] += f" {pair[0]}"
         else:
             raise NotUnderstood
-    return found
+    return settings
 
 
 def set_attributes(element: Element, pairs: dict[str, str]) -> None:
-    """Give an element more attributes."""
+    """Set each of `pairs` as an attribute of `element`."""
     for name, value in pairs.items():
         element.set(name, value)
 
 
-def refuse(_: object) -> None:
-    """Take no settings."""
+def refuse_settings(_: object) -> None:
+    """Raise NotUnderstood for a line of settings in a place that takes none."""
     raise NotUnderstood
 
 
 class Section:
-    """Reads the lines below a heading."""
+    """A reader of the lines below one heading of `pcs config`."""
 
     def __init__(self, draft: Draft) -> None:
         self.draft = draft
-        self.take: Callable[[dict[str, str]], None] = refuse
+        self.take: Callable[[dict[str, str]], None] = refuse_settings
         """Where a line of nothing but settings goes."""
         self.rules: list[tuple[int, Element]] = []
         """What a rule would belong to, and then the open rules, each with its indent."""
@@ -106,30 +107,34 @@ class Section:
         if line.label in ("Rule", "Expression", "Date Spec", "Duration") and self.rules:
             self._read_rule(line)
         else:
-            self.take(settings(line.text))
+            self.take(settings_in_line(line.text))
 
     def open_set(self, owner: Element, tag: str, line: Line) -> None:
-        """Begin a set of values. Its line has the values, or else its id and its score."""
+        """Add a set `tag` to `owner` for the next lines. `line` has values, or an id and a score.
+
+        `line` has values, or the set's id and score.
+        """
         first, _, others = line.rest.partition(" ")
         has_id = "=" not in first
-        values = self.draft.add(owner, tag, settings(others) if has_id else {})
+        values = self.draft.add(owner, tag, settings_in_line(others) if has_id else {})
         self.take, self.rules = partial(self.draft.fill, values), [(-1, values)]
-        self.take({} if has_id else settings(line.rest))
+        self.take({} if has_id else settings_in_line(line.rest))
 
     def _read_rule(self, line: Line) -> None:
-        least = 1 if line.label == "Rule" else 2
-        while len(self.rules) > least and self.rules[-1][0] >= line.indent:
+        """Add the rule, expression or duration in `line` to the open rule above its indent."""
+        least_open = 1 if line.label == "Rule" else 2
+        while len(self.rules) > least_open and self.rules[-1][0] >= line.indent:
             self.rules.pop()
         parent = self.rules[-1][1]
         if line.label == "Rule":
-            rule = self.draft.add(parent, "rule", {"id": line.id, **settings(line.rest)})
+            rule = self.draft.add(parent, "rule", {"id": line.id, **settings_in_line(line.rest)})
             self.rules.append((line.indent, rule))
             self.take = partial(set_attributes, rule)
         elif parent.tag != "rule":
             raise NotUnderstood
         elif line.label == "Duration":
             *_, date = parent
-            self.draft.add(date, "duration", settings(line.rest))
+            self.draft.add(date, "duration", settings_in_line(line.rest))
         elif line.rest:
             begin = ["date-spec"] if line.label == "Date Spec" else []
-            add_expression(self.draft, parent, [*begin, *words_of(line.rest)])
+            add_expression(self.draft, parent, [*begin, *split_expression(line.rest)])

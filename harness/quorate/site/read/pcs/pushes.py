@@ -22,15 +22,19 @@ class Pushes:
         self._has_pushed = False
 
     def add(self, step: Step, file: str = "", *, in_cib: bool = True) -> None:
-        """Note a step for the cluster, or for a file."""
-        own = self._files.setdefault(PurePosixPath(file).name, set()) if file else self._live
-        (own if in_cib else self._lasting).add(len(self._steps))
+        """Note `step` for the live cluster, or for `file` if the command has `-f`."""
+        step_numbers = (
+            self._files.setdefault(PurePosixPath(file).name, set()) if file else self._live
+        )
+        if not in_cib:
+            step_numbers = self._lasting
+        step_numbers.add(len(self._steps))
         self._steps.append(step)
 
-    def follow(self, place: Place, given: Arguments, output: str) -> bool:
-        """Follow a command that copies or pushes the CIB. Return whether it is one."""
-        options = dict(word.split("=", 1) for word in given.words if "=" in word)
-        match [PurePosixPath(word).name for word in given.words if "=" not in word]:
+    def follow(self, place: Place, arguments: Arguments, output: str) -> bool:
+        """Follow a command that copies or pushes the CIB. Return False for any other command."""
+        options = dict(word.split("=", 1) for word in arguments.words if "=" in word)
+        match [PurePosixPath(word).name for word in arguments.words if "=" not in word]:
             case ["cluster", "cib", *names]:
                 name = names[0] if names else PurePosixPath(output).name
                 self._files[name] = {*self._live}
@@ -43,8 +47,12 @@ class Pushes:
         return True
 
     def _push(self, place: Place, name: str, *, replaces: bool) -> None:
+        """Bring the steps of the file `name` to the cluster.
+
+        With `replaces`, other steps are undone.
+        """
         if name not in self._files:
-            self.add(Step(place, "`pcs cluster cib-push`", _unknown_file), in_cib=False)
+            self.add(Step(place, "`pcs cluster cib-push`", _refuse_unknown_file), in_cib=False)
             return
         self._has_pushed = True
         if replaces:
@@ -53,7 +61,10 @@ class Pushes:
         self._live |= self._files[name]
 
     def outcome(self) -> tuple[list[Step], list[Remark]]:
-        """Return the steps that count, and those in vain. Without any push, all count."""
+        """Return the steps that reach the cluster, and a remark on each other step.
+
+        In a script without any push, all steps count.
+        """
         reached, steps, in_vain = self._live | self._lasting, [], []
         for number, step in enumerate(self._steps):
             if number in reached or not self._has_pushed:
@@ -65,5 +76,6 @@ class Pushes:
         return steps, in_vain
 
 
-def _unknown_file(_: Draft) -> None:
+def _refuse_unknown_file(_: Draft) -> None:
+    """Raise NotUnderstood for the push of a file that the script has not made."""
     raise NotUnderstood("pushes a file that the script does not make; check that file instead")

@@ -7,53 +7,70 @@ from quorate.site.read import edits
 from quorate.site.read.crmsh_parser import agent_of
 from quorate.site.read.draft import Draft, NotUnderstood, Repeated
 from quorate.site.read.pcs import operations
-from quorate.site.read.pcs.arguments import Arguments, apart, clauses, pairs, valid_id
+from quorate.site.read.pcs.arguments import (
+    Arguments,
+    parse_settings,
+    split_clauses,
+    split_words_and_settings,
+    valid_id,
+)
 from quorate.site.read.xml import Element
 
 CLONES = ("clone", "promotable", "master")
-OF_CLONE = re.compile(r"(clone|master|promoted)-|(notify|interleave|ordered|globally-unique)=")
+CLONE_OPTION = re.compile(r"(clone|master|promoted)-|(notify|interleave|ordered|globally-unique)=")
 SPELLING = {name.lower(): name for name in operations.ADVISED}
 """pcs finds an agent by its name in any case."""
 
 
-def create(draft: Draft, given: Arguments) -> None:
-    """`resource create`."""
-    name, agent, *words = given.words
-    (_, own), *parents = clauses(words, *CLONES, "group", "bundle")
+def create(draft: Draft, arguments: Arguments) -> None:
+    """Apply `pcs resource create`, with the clone, group or bundle that it names."""
+    name, agent, *words = arguments.words
+    (_, primitive_words), *parents = split_clauses(words, *CLONES, "group", "bundle")
     for kind, after in parents:
-        own += _take_back(after, is_flag=kind in given.flags)
-    resource = _new(draft, "primitive", name, _agent(agent))
-    for keyword, part in clauses(own, "op", "meta", "params"):
+        primitive_words += _take_primitive_words(after, is_flag=kind in arguments.flags)
+    resource = _add_resource(draft, "primitive", name, _agent_attributes(agent))
+    for keyword, part in split_clauses(primitive_words, "op", "meta", "params"):
         if keyword == "op":
-            for action, settings in operations.parsed(part, given):
-                operations.add(draft, resource, action, settings)
+            for action, settings in operations.parse_operations(part, arguments):
+                operations.add_operation(draft, resource, action, settings)
         else:
-            draft.update(resource, _set_of(keyword), pairs(part))
-    operations.add_advised(draft, resource, only_monitor="no-default-ops" in given.flags)
-    if "group" in given.flags:
-        edits.join_group(draft, valid_id(given.flags["group"]), [name], given.flags)
+            draft.update(resource, _set_tag_for(keyword), parse_settings(part))
+    operations.add_advised(draft, resource, only_monitor="no-default-ops" in arguments.flags)
+    if "group" in arguments.flags:
+        edits.join_group(draft, valid_id(arguments.flags["group"]), [name], arguments.flags)
     outermost = name
     for kind, after in parents:
-        outermost = _put_into(draft, name, kind, after)
-    if "disabled" in given.flags:
+        outermost = _put_into_parent(draft, name, kind, after)
+    if "disabled" in arguments.flags:
         edits.switch(draft, "disable", [outermost])
 
 
-def _take_back(after: list[str], *, is_flag: bool) -> list[str]:
-    """Take from the words after `clone` those that are for the primitive, as a flag splits none."""
-    parts = clauses(after, "op", "meta")
-    taken = [word for key, part in parts if key == "op" for word in (key, *part)]
-    after[:] = [word for key, part in parts if key != "op" for word in part]
-    if is_flag and (params := [word for word in parts[0][1] if not OF_CLONE.match(word)]):
+def _take_primitive_words(after: list[str], *, is_flag: bool) -> list[str]:
+    """Remove from `after`, the words after `clone`, those for the primitive, and return them.
+
+    These are the operations. A flag such as `--clone` ends no clause, so parameters may follow it.
+    """
+    parts = split_clauses(after, "op", "meta")
+    operation_words: list[str] = []
+    after.clear()
+    for keyword, part in parts:
+        if keyword == "op":
+            operation_words += [keyword, *part]
+        else:
+            after += part
+    if is_flag and (params := [word for word in parts[0][1] if not CLONE_OPTION.match(word)]):
         after[:] = [word for word in after if word not in params]
-        return [*params, *taken]
-    return taken
+        return [*params, *operation_words]
+    return operation_words
 
 
-def _put_into(draft: Draft, name: str, kind: str, words: list[str]) -> str:
-    """Give a new primitive its parent. Return the one of them that `--disabled` stops."""
+def _put_into_parent(draft: Draft, name: str, kind: str, words: list[str]) -> str:
+    """Put the primitive `name` into a clone, group or bundle.
+
+    Return the id that --disabled stops.
+    """
     if kind in CLONES:
-        return _wrap(draft, kind, name, words).get("id", "")
+        return _wrap_in_clone(draft, kind, name, words).get("id", "")
     parent, *where = words
     if kind == "group":
         sides = dict(zip(where[::2], where[1::2], strict=True))
@@ -63,7 +80,8 @@ def _put_into(draft: Draft, name: str, kind: str, words: list[str]) -> str:
     return name
 
 
-def _agent(text: str) -> dict[str, str]:
+def _agent_attributes(text: str) -> dict[str, str]:
+    """Return the class, provider and type for an agent's name, such as `ocf:linbit:drbd`."""
     parts = agent_of(SPELLING.get(text.lower(), text.replace("::", ":")))
     if text.startswith(("systemd:", "service:")):  # the name of a unit may have colons
         parts = text.partition(":")[0], "", text.partition(":")[2]
@@ -72,31 +90,35 @@ def _agent(text: str) -> dict[str, str]:
     return dict(zip(("class", "provider", "type"), parts, strict=True))
 
 
-def _new(draft: Draft, tag: str, name: str, attributes: dict[str, str]) -> Element:
+def _add_resource(draft: Draft, tag: str, name: str, attributes: dict[str, str]) -> Element:
+    """Add a resource element `tag` with the id `name`. Raise Repeated if the id is in use."""
     if valid_id(name) in draft.by_id:
         raise Repeated(name, f"creates {name} a second time; pcs refuses it")
     return draft.add(draft.section("resources"), tag, {"id": name, **attributes})
 
 
-def _set_of(keyword: str) -> str:
+def _set_tag_for(keyword: str) -> str:
+    """Return the tag of the set that takes the values after `keyword`, such as `meta`."""
     return "meta_attributes" if keyword == "meta" else "instance_attributes"
 
 
-def create_device(draft: Draft, given: Arguments) -> None:
-    """`stonith create`. pcs knows which agents must unfence a node."""
-    name, agent, *words = given.words
+def create_device(draft: Draft, arguments: Arguments) -> None:
+    """Apply `pcs stonith create`. pcs knows which agents must unfence a node."""
+    name, agent, *words = arguments.words
     agent = agent.removeprefix("stonith:")
-    create(draft, Arguments([name, f"stonith:{agent}", *words], given.flags))
+    create(draft, Arguments([name, f"stonith:{agent}", *words], arguments.flags))
     if agent in ("fence_scsi", "fence_mpath"):
         draft.update(draft.find(name), "meta_attributes", {"provides": "unfencing"})
 
 
-def create_bundle(draft: Draft, given: Arguments) -> None:
-    """`resource bundle create`."""
-    name, *words = given.words
-    bundle = _new(draft, "bundle", name, {})
-    for keyword, part in clauses(words, "container", "network", "port-map", "storage-map", "meta"):
-        kind, settings = apart(part)
+def create_bundle(draft: Draft, arguments: Arguments) -> None:
+    """Apply `pcs resource bundle create`."""
+    name, *words = arguments.words
+    bundle = _add_resource(draft, "bundle", name, {})
+    for keyword, part in split_clauses(
+        words, "container", "network", "port-map", "storage-map", "meta"
+    ):
+        kind, settings = split_words_and_settings(part)
         if keyword == "meta":
             draft.update(bundle, "meta_attributes", settings)
         elif keyword == "container":
@@ -105,46 +127,55 @@ def create_bundle(draft: Draft, given: Arguments) -> None:
             draft.add(bundle, "network", settings)
 
 
-def update(draft: Draft, given: Arguments) -> None:
-    """`resource update`. The settings of a clone are meta attributes."""
-    name, *words = given.words
+def update(draft: Draft, arguments: Arguments) -> None:
+    """Apply `pcs resource update`. The settings of a clone are meta attributes."""
+    name, *words = arguments.words
     resource = draft.find(name)
-    for keyword, part in clauses(words, "op", "meta"):
+    for keyword, part in split_clauses(words, "op", "meta"):
         if keyword == "op":
-            for action, settings in operations.parsed(part, given):
-                operations.replace(draft, resource, action, settings)
+            for action, settings in operations.parse_operations(part, arguments):
+                operations.replace_operation(draft, resource, action, settings)
         else:
-            tag = _set_of(keyword if resource.tag == "primitive" else "meta")
-            draft.update(resource, tag, pairs(part))
+            tag = _set_tag_for(keyword if resource.tag == "primitive" else "meta")
+            draft.update(resource, tag, parse_settings(part))
 
 
-def set_values(tag: str, draft: Draft, given: Arguments) -> None:
-    """`resource meta` and `resource utilization`."""
-    name, *words = given.words
-    draft.update(draft.find(name), tag, pairs(words))
+def set_values(tag: str, draft: Draft, arguments: Arguments) -> None:
+    """Apply `pcs resource meta` or `resource utilization` to a resource's set `tag`."""
+    name, *words = arguments.words
+    draft.update(draft.find(name), tag, parse_settings(words))
 
 
-def clone(kind: str, draft: Draft, given: Arguments) -> None:
-    """`resource clone`, `promotable` and `master`. Only the last has its own id first."""
-    words = [word for word in given.words if word != "meta"]
-    if kind == "master" and len(apart(words)[0]) == 2:
+def clone(kind: str, draft: Draft, arguments: Arguments) -> None:
+    """Apply `pcs resource clone`, `promotable` or `master`. Only the last has its own id first."""
+    words = [word for word in arguments.words if word != "meta"]
+    if kind == "master" and len(split_words_and_settings(words)[0]) == 2:
         words[:2] = words[1], words[0]
     name, *rest = words
-    outer = _wrap(draft, kind, name, rest).get("id", "")
+    outer = _wrap_in_clone(draft, kind, name, rest).get("id", "")
     edits.redirect(draft, name, outer, "rsc_location", "rsc_order", "rsc_colocation")
 
 
-def _wrap(draft: Draft, kind: str, name: str, words: Sequence[str]) -> Element:
-    inner, (ids, settings) = draft.find(name, ["primitive", "group"]), apart(words)
+def _wrap_in_clone(draft: Draft, kind: str, name: str, words: Sequence[str]) -> Element:
+    """Put the resource `name` into a new clone, and return that.
+
+    `words` have its id and options.
+    """
+    inner, (ids, settings) = (
+        draft.find(name, ["primitive", "group"]),
+        split_words_and_settings(words),
+    )
     if [*inner.iterancestors("clone", "master")]:
         raise Repeated(name, f"clones {name} a second time; pcs refuses it")
     tag = "master" if kind == "master" else "clone"
-    [own] = ids or [draft.free_id(f"{name}-{tag}")]
-    if own in draft.by_id:  # `resource create` has added its primitive by now, and pcs would not
-        raise NotUnderstood(f"gives a clone the id of something else, {own}")
+    [clone_id] = ids or [draft.free_id(f"{name}-{tag}")]
+    if (
+        clone_id in draft.by_id
+    ):  # `resource create` has added its primitive by now, and pcs would not
+        raise NotUnderstood(f"gives a clone the id of something else, {clone_id}")
     for group in [*inner.iterancestors("group")]:
         edits.release(draft, group.get("id", ""), [name])
-    outer = _new(draft, tag, own, {})
+    outer = _add_resource(draft, tag, clone_id, {})
     outer.append(inner)
     if kind == "promotable":
         settings["promotable"] = "true"
@@ -152,44 +183,44 @@ def _wrap(draft: Draft, kind: str, name: str, words: Sequence[str]) -> Element:
     return outer
 
 
-def unclone(draft: Draft, given: Arguments) -> None:
-    """`resource unclone`."""
-    [named] = map(draft.find, given.words)
-    [outer] = [one for one in (named, *named.iterancestors()) if one.tag in CLONES]
+def unclone(draft: Draft, arguments: Arguments) -> None:
+    """Apply `pcs resource unclone`."""
+    [named] = map(draft.find, arguments.words)
+    [outer] = [element for element in (named, *named.iterancestors()) if element.tag in CLONES]
     edits.release(draft, outer.get("id", ""))
 
 
-def group(draft: Draft, given: Arguments) -> None:
-    """`resource group add`."""
-    name, first, *others = map(valid_id, given.words)
-    edits.join_group(draft, name, [first, *others], given.flags)
+def add_to_group(draft: Draft, arguments: Arguments) -> None:
+    """Apply `pcs resource group add`."""
+    name, first, *others = map(valid_id, arguments.words)
+    edits.join_group(draft, name, [first, *others], arguments.flags)
 
 
-def ungroup(draft: Draft, given: Arguments) -> None:
-    """`resource ungroup`."""
-    name, *members = given.words
+def ungroup(draft: Draft, arguments: Arguments) -> None:
+    """Apply `pcs resource ungroup`."""
+    name, *members = arguments.words
     edits.release(draft, name, members)
 
 
-def delete(draft: Draft, given: Arguments) -> None:
+def delete(draft: Draft, arguments: Arguments) -> None:
     """Delete resources, constraints, rules, tags or sets of defaults by their ids."""
-    for name in given.words:
+    for name in arguments.words:
         edits.delete(draft, name)
 
 
-def switch(verb: str, draft: Draft, given: Arguments) -> None:
-    """`resource enable`, `disable`, `manage` and `unmanage`."""
-    edits.switch(draft, verb, given.words)
+def switch(verb: str, draft: Draft, arguments: Arguments) -> None:
+    """Apply `pcs resource enable`, `disable`, `manage` or `unmanage`, as `verb` says."""
+    edits.switch(draft, verb, arguments.words)
 
 
-def move(verb: str, draft: Draft, given: Arguments) -> None:
-    """`resource move`, `ban`, `move-with-constraint` and `clear`."""
-    (name, *nodes), settings = apart(given.words)
-    role = "Promoted" if {"master", "promoted"} & {*given.flags} else "Started"
+def move(verb: str, draft: Draft, arguments: Arguments) -> None:
+    """Apply `pcs resource move`, `ban`, `move-with-constraint` or `clear`, as `verb` says."""
+    (name, *nodes), settings = split_words_and_settings(arguments.words)
+    role = "Promoted" if {"master", "promoted"} & {*arguments.flags} else "Started"
     if verb == "move":  # since pcs 0.11, it leaves no constraint
-        draft.moves[name] = "".join(f"to {node}" for node in nodes[:1])
+        draft.moves[name] = f"to {nodes[0]}" if nodes else ""
     elif verb == "clear":
-        if "expired" not in given.flags:
+        if "expired" not in arguments.flags:
             edits.clear(draft, name, "".join(nodes))
     elif not nodes:
         raise NotUnderstood("depends on where the resource runs; name the node")

@@ -10,7 +10,7 @@ from functools import partial
 
 from quorate.site.read.draft import Draft
 from quorate.site.read.pcs import text_cluster as cluster
-from quorate.site.read.pcs.lines import Line, Section, lines
+from quorate.site.read.pcs.lines import Line, Section, parse_lines
 from quorate.site.read.pcs.text_constraints import ConstraintsSection
 from quorate.site.read.pcs.text_resources import Resources
 from quorate.site.read.source import Place, Remark, Source
@@ -62,13 +62,15 @@ NOTHING = re.compile(
 
 
 def read(source: Source, draft: Draft) -> None:
-    """Add all that a text says."""
+    """Add to `draft` all that the output of pcs in `source` shows."""
     heading, section, seen = "", Section(draft), set()
-    for line in (one for one in lines(source.text) if not NOTHING.match(one.text)):
+    for line in parse_lines(source.text):
+        if NOTHING.match(line.text):
+            continue
         is_heading = line.label in HEADINGS and not line.rest.startswith("'")
-        if new := line.label if is_heading else _implied(line, heading):
-            heading, section = new, HEADINGS[new](draft)
-            seen.add(new)
+        if new_heading := line.label if is_heading else _implied_heading(line, heading):
+            heading, section = new_heading, HEADINGS[new_heading](draft)
+            seen.add(new_heading)
         label = f"this line of `{heading}`" if heading else "this line"
         with draft.reading(Place(source.name, line.number), label):
             if not is_heading or (line.rest and not heading.startswith("Cluster")):
@@ -76,8 +78,12 @@ def read(source: Source, draft: Draft) -> None:
     _note_extent(draft, seen)
 
 
-def _implied(line: Line, heading: str) -> str:
-    for name, pattern in (*IMPLIED.items(), *(() if heading else AT_FIRST.items())):
+def _implied_heading(line: Line, heading: str) -> str:
+    """Return the heading of a part that begins with `line` though pcs prints none, or else ""."""
+    first_lines = list(IMPLIED.items())
+    if not heading:
+        first_lines += AT_FIRST.items()
+    for name, pattern in first_lines:
         if re.match(pattern, line.text):
             in_alert = heading == "Alerts" and name == "Quorum" and line.indent > 0
             return "" if in_alert or HEADINGS[name] is HEADINGS.get(heading) else name
@@ -85,10 +91,14 @@ def _implied(line: Line, heading: str) -> str:
 
 
 def _note_extent(draft: Draft, seen: set[str]) -> None:
-    """Since 0.11.6, pcs leaves out empty sections. But each running cluster has properties."""
+    """Note in `draft` which parts of the configuration the headings in `seen` show in full.
+
+    Since 0.11.6, pcs leaves out empty sections. But each running cluster has properties.
+    """
     draft.shown |= {SHOWS[heading] for heading in seen if heading in SHOWS}
     if "Cluster Properties" in seen and seen & {"Cluster Name", "Pacemaker Nodes"}:
-        draft.shown |= {*SHOWS.values()} if seen & {"Resources", "Pacemaker Nodes"} else set()
+        if seen & {"Resources", "Pacemaker Nodes"}:
+            draft.shown.update(SHOWS.values())
     elif "Cluster Name" in seen and not draft.by_id and not draft.membership.changes:
         cut = "the output of pcs ends before its resources; save it again, or `pcs cluster cib`"
         draft.problems.append(Remark(draft.place, cut))

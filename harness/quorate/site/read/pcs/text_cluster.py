@@ -6,7 +6,7 @@ from functools import partial
 from quorate.site.read.draft import Draft, NotUnderstood
 from quorate.site.read.pcs import cluster
 from quorate.site.read.pcs.arguments import Arguments, valid_id
-from quorate.site.read.pcs.lines import Line, Section, settings
+from quorate.site.read.pcs.lines import Line, Section, settings_in_line
 
 PATHS = {
     "Options": "quorum",
@@ -21,11 +21,12 @@ PATHS = {
 
 
 class Alerts(Section):
-    """Their options and recipients decide nothing, and may be secret."""
+    """The section `Alerts`. Options and recipients are dropped: they may be secret."""
 
     def read(self, line: Line) -> None:
-        if found := re.fullmatch(r"Alert: (\S+) \((path=.*)\)", line.text):
-            cluster.alert(self.draft, Arguments([f"id={found[1]}", found[2]], {}))
+        """Add the alert that `line` begins, and skip the lines of its details."""
+        if alert := re.fullmatch(r"Alert: (\S+) \((path=.*)\)", line.text):
+            cluster.create_alert(self.draft, Arguments([f"id={alert[1]}", alert[2]], {}))
         elif not re.fullmatch(r"|Description|Options|Meta \w+|Attributes|Recipients?", line.label):
             raise NotUnderstood
 
@@ -38,6 +39,7 @@ class Nodes(Section):
         self._of_corosync = of_corosync
 
     def read(self, line: Line) -> None:
+        """Add each node that `line` names."""
         for name in [*map(valid_id, line.text.split())]:
             if self._of_corosync:
                 self.draft.membership.nodes.setdefault(name, (self.draft.place, {}))
@@ -47,15 +49,16 @@ class Nodes(Section):
 
 
 class NodeValues(Section):
-    """Lines such as `east: rack=1`."""
+    """The attributes or the utilization of nodes, in lines such as `east: rack=1`."""
 
     def __init__(self, tag: str, draft: Draft) -> None:
         super().__init__(draft)
         self._tag = tag
 
     def read(self, line: Line) -> None:
+        """Set the values in `line` on the node that it begins with."""
         name, rest = line.text.split(": ", 1)
-        self.draft.update(self.draft.node(valid_id(name)), self._tag, settings(rest))
+        self.draft.update(self.draft.node(valid_id(name)), self._tag, settings_in_line(rest))
 
 
 class OptionsSection(Section):
@@ -66,6 +69,7 @@ class OptionsSection(Section):
         self._section, self.take = section, partial(draft.set_options, section)
 
     def read(self, line: Line) -> None:
+        """Read the options in `line`, unless pcs shows them only as defaults."""
         if line.label == "Meta Attrs":
             self.open_set(self.draft.section(self._section), "meta_attributes", line)
         elif not line.text.endswith(("(default)", "(null)")):
@@ -78,13 +82,19 @@ class Levels(Section):
     _target = ""
 
     def read(self, line: Line) -> None:
+        """Note the target in `line`, or add its fencing level for the last target."""
         if line.label in ("Target", "Node"):
             is_pattern = "(regexp)" in line.text or re.search(r"[*+?^$|[\\]", line.rest)
-            kind = "attrib" if "=" in line.rest else "regexp" if is_pattern else "node"
+            if "=" in line.rest:
+                kind = "attrib"
+            elif is_pattern:
+                kind = "regexp"
+            else:
+                kind = "node"
             self._target = f"{kind}%{line.rest}"
-        elif found := re.fullmatch(r"Level (\d+)(?: -|:) (.+)", line.text):
-            devices = found[2].replace(",", " ").split()
-            cluster.add_level(self.draft, Arguments([found[1], self._target, *devices], {}))
+        elif level := re.fullmatch(r"Level (\d+)(?: -|:) (.+)", line.text):
+            devices = level[2].replace(",", " ").split()
+            cluster.add_level(self.draft, Arguments([level[1], self._target, *devices], {}))
         else:
             raise NotUnderstood
 
@@ -95,8 +105,9 @@ class Tags(Section):
     _tag: Line | None = None
 
     def read(self, line: Line) -> None:
+        """Begin a tag with `line`, or add an indented `line` to the last tag."""
         if self._tag and line.indent > self._tag.indent:
-            cluster.tag(self.draft, Arguments([self._tag.text, line.text], {}))
+            cluster.set_tag(self.draft, Arguments([self._tag.text, line.text], {}))
         else:
             valid_id(line.text)
             self._tag = line
@@ -109,6 +120,7 @@ class CorosyncSection(Section):
     _node = ""
 
     def read(self, line: Line) -> None:
+        """Read `line` as a subheading, or as settings of the corosync.conf section that is open."""
         membership, place = self.draft.membership, self.draft.place
         membership.is_change = False
         if line.label == "Transport":
@@ -121,14 +133,15 @@ class CorosyncSection(Section):
             self._read_node(line)
         elif self._label != "Links":
             prefix = cluster.PREFIXES.get(self._label.split()[0].lower(), "")
-            own = {prefix + key: value for key, value in settings(line.text).items()}
-            membership.set(place, PATHS[self._label], own)
+            values = {prefix + key: value for key, value in settings_in_line(line.text).items()}
+            membership.set(place, PATHS[self._label], values)
 
     def _read_node(self, line: Line) -> None:
+        """Begin a node with `line`, or add the address or id in `line` to the last node."""
         nodes = self.draft.membership.nodes
         if line.text.endswith(":") or not self._node:
             self._node = valid_id(line.text.removesuffix(":"))
             nodes[self._node] = self.draft.place, {}
         else:
             text = re.sub(r"Link (\d) address", r"ring\1_addr", line.text)
-            nodes[self._node][1].update(settings(text))
+            nodes[self._node][1].update(settings_in_line(text))
