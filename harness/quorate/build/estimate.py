@@ -18,7 +18,7 @@ from quorate.lab.checkpoint import MANIFEST
 from quorate.lab.images import image
 from quorate.lab.state import State
 from quorate.plan.plan import Plan
-from quorate.plan.timers import Timers
+from quorate.plan.topology import Topology
 from quorate.runs.junit import durations
 from quorate.runs.run_folder import FACTS, PLAN, had_longer_timers, read_values, runs
 
@@ -122,7 +122,7 @@ class Estimate:
             return RELEASE_S * len(self.plan.members) * (KVM_SHARE if self._has_kvm else 1)
         if has_fault and "monitors.busy" in topics:
             return AROUND_S + BUSY_S / self._working_rate
-        timers = self._timers
+        timers = self.topology.timers
         waits_s = timers.held_writes_s + EACH_START_S * (timers.starts - 1)
         lab_s = (
             FAULT_S + waits_s + RETURNS_S * ("returns" in marks) + MINUTES_S * ("minutes" in marks)
@@ -134,8 +134,9 @@ class Estimate:
         return AROUND_S + lab_s / self.rate if has_fault else LOOK_S
 
     @cached_property
-    def _timers(self) -> Timers:
-        return self.plan.topology.timers
+    def topology(self) -> Topology:
+        """That of the plan, which works it out anew at each call."""
+        return self.plan.topology
 
     def _for_any_guest(self, test: str) -> str:
         return for_any_guest(test, self.plan.guests)

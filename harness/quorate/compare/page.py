@@ -11,19 +11,19 @@ from rich.console import Console
 
 from quorate.compare.answer import ANSWERS, cells, counts
 from quorate.compare.comparison import Comparison, Outcome
-from quorate.compare.drawing import draw_distributions
 from quorate.compare.measures import Measure
 from quorate.compare.one_test import short_name
 from quorate.compare.story import Proof, summary
 from quorate.errors import InputError
 from quorate.files import write_text
 from quorate.judge.judgement import Verdict
-from quorate.report.overview import Run
-from quorate.report.page import write_page
 from quorate.report.sentences import sentence
 from quorate.report.verdicts import Rows, table
 from quorate.runs.rows import Row, Standing, answer
 from quorate.runs.run_folder import read_values
+lazy from quorate.compare.drawing import draw_distributions
+lazy from quorate.report.overview import Run
+lazy from quorate.report.page import write_page
 
 FILE = "comparison"
 WIDTH = 160

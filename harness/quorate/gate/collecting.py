@@ -97,6 +97,7 @@ class Collecting:
             InputError: a mark has an unknown argument.
         """
         old_topology = (before or self.sides.unchanged).topology
+        new_topology = self.sides.changed.topology
         included = included_tests(self.items)
         for item in self.items:
             marks, guest = frozenset(mark.name for mark in item.iter_markers()), guest_of(item)
@@ -115,7 +116,7 @@ class Collecting:
                 node=guest.prefers if guest and "per_node" in marks else "",
                 is_usual=is_usual(item),
                 marks=marks,
-                can_run=_can_run(item, self.sides.changed.topology),
+                can_run=_can_run(item, new_topology),
                 could_run=_can_run(item, old_topology),
                 includes=included.get(item.nodeid, ()),
             )
@@ -126,7 +127,7 @@ class Collecting:
         if returns:
             marks.add("returns")
         changes_cluster = not CHANGING.isdisjoint(getattr(item, "fixturenames", ()))
-        has_fault = changes_cluster and _can_run(item, estimate.plan.topology)
+        has_fault = changes_cluster and _can_run(item, estimate.topology)
         topics = _arguments(item, "concerns")
         return estimate.test_s(item.nodeid, marks, topics, has_fault=has_fault)
 

@@ -67,16 +67,16 @@ def _of_plan(request: Request) -> Prepared:
     if Path(request.change).is_dir() and not Path(request.change, "plan.yml").exists():
         raise InputError(f"{request.change}: for the files of a cluster, add --against OLD")
     change = load_change(request.change)  # its mistakes are told before pytest starts
-    files = one_cluster(request.against) if request.against else None
+    site = Site(one_cluster(request.against)) if request.against else None
 
     def with_vms(vms: Sequence[str]) -> Prepared:
-        twins = Twins.of([files], vms, request.reports, request.plan) if files else None
+        twins = Twins.of([site], vms, request.reports, request.plan) if site else None
         gating = Gating(request.selection, request.change, twins, request.accepted)
         return Prepared(gating.plan_rows(gating.sides), gating)
 
-    if not files:
+    if not site:
         return with_vms(())
-    return _with_few_vms(request, with_vms, [Site(files)], str(change.plan), by_value=True)
+    return _with_few_vms(request, with_vms, [site], str(change.plan), by_value=True)
 
 
 def _with_few_vms(

@@ -13,11 +13,11 @@ from quorate.gate.checked import MEMORY
 from quorate.gate.concerns import changed_settings
 from quorate.plan.load import load
 from quorate.runs.rows import Row, Standing, row_name
+from quorate.site.check.check import Checked
 from quorate.site.check.compare import Difference
-from quorate.site.read.files import Files
 from quorate.site.site import Site
 from quorate.site.twin import folder
-from quorate.site.twin.make import UnknownGuest, guest_names, make
+from quorate.site.twin.make import Made, UnknownGuest, guest_names, make_of_site
 from quorate.site.twin.own_vm import Entries, entries_of
 
 TWINS = "twins"
@@ -28,29 +28,37 @@ TWINS = "twins"
 class Twins:
     """The folders of the twins of one or two versions of a cluster, the old one first."""
 
-    versions: Sequence[Files]
     folders: Sequence[Path]
     moved: Sequence[str] = ()
     """The resources that the change moves by hand."""
 
     @classmethod
     def of(
-        cls, versions: Sequence[Files], real: Sequence[str], reports: Path, plan: Path | None = None
+        cls,
+        versions: Sequence[Site],
+        booted: Sequence[str],
+        reports: Path,
+        plan: Path | None = None,
+        checked: Checked | None = None,
     ) -> Twins:
-        """Make them. `real` are VMs of any version; by default all are.
+        """Write one twin per version. Each boots those VMs of `booted` that it has, or else all.
 
-        They get the user's own VM from the twin in `plan`.
+        The twins get the user's own VM from the twin in `plan`. `checked` is the check of one
+        version, which need not be repeated.
 
         Raises:
             InputError: there can be no twin, or somebody has edited its folder.
         """
-        known = [guest_names(files) if real else [] for files in versions]
+        names_by_version = [guest_names(site) if booted else [] for site in versions]
+        known = {name for names in names_by_version for name in names}
         folders, entries = [], entries_of(plan)
-        for files, own in zip(versions, known, strict=True):
-            wanted = [one for one in real if one in own or not any(one in vms for vms in known)]
-            wanted += (name for name in entries if name in own)
-            folders.append(_stored(files, wanted or own[:1], reports / TWINS, entries))
-        return cls(versions, folders)
+        for site, names in zip(versions, names_by_version, strict=True):
+            # A name that no version has stays, so that it is refused.
+            wanted = [name for name in booted if name in names or name not in known]
+            wanted += (name for name in entries if name in names)
+            twin = make_of_site(site, wanted or names[:1], entries, checked)
+            folders.append(_write_twin(twin, site.files.name, reports / TWINS, entries))
+        return cls(folders)
 
     @property
     def sides(self) -> Sides:
@@ -58,13 +66,15 @@ class Twins:
         return Sides((), load(self.folders[0]), load(self.folders[-1]), is_built=True)
 
 
-def _stored(files: Files, real: Sequence[str], twins: Path, entries: Entries) -> Path:
-    """The folder is named for its content, so that its checkpoint is found again."""
-    made = make(files, real, entries)
-    own = {name: entry for name, entry in entries.items() if name in made.plan["guests"]}
-    digest = hashlib.sha256(repr((made.files, made.plan, own)).encode()).hexdigest()[:8]
-    place = twins / f"{re.sub(r'[^A-Za-z0-9-]', '_', Path(files.name).name)[:40]}-{digest}"
-    folder.write(made, place, own)
+def _write_twin(twin: Made, files_name: str, twins: Path, entries: Entries) -> Path:
+    """Write `twin` into a folder below `twins`, and return that folder.
+
+    The folder is named for its content, so that its checkpoint is found again.
+    """
+    own_vms = {name: entry for name, entry in entries.items() if name in twin.plan["guests"]}
+    digest = hashlib.sha256(repr((twin.files, twin.plan, own_vms)).encode()).hexdigest()[:8]
+    place = twins / f"{re.sub(r'[^A-Za-z0-9-]', '_', Path(files_name).name)[:40]}-{digest}"
+    folder.write(twin, place, own_vms)
     return place
 
 
@@ -83,8 +93,10 @@ def of_difference(
         InputError: there can be no twin, and the check does not say what is wrong.
     """
     old, new, rows = difference.old.site, difference.new.site, [*checked.of_check(difference)]
+    # The check has let `new` start from the state of `old`. A twin starts by itself.
+    new_by_itself = Site(new.files, read=new.read)
     try:
-        twins = Twins.of((old.files, new.files), real, reports, plan)
+        twins = Twins.of((old, new_by_itself), real, reports, plan, difference.old)
     except InputError as error:
         if isinstance(error, UnknownGuest) or not any(row.is_open for row in rows):
             raise

@@ -42,7 +42,8 @@ def smaller_twin(
     is_renewed = not (request.frozen or night.untested or keys_of(project_at(request.home)).guests)
     if not (request.has_suites and project.needs_lab and is_renewed and todays):
         return None
-    lineup, is_short = Lineup.of(Site(todays)), request.hours.fit_s < inf
+    site = Site(todays)
+    lineup, is_short = Lineup.of(site), request.hours.fit_s < inf
     tests, plan = [*project.candidates(returns=False)], project.sides.unchanged
     if project.has_own_limits or any(test.is_own for test in tests):
         return None
@@ -56,7 +57,7 @@ def smaller_twin(
     if booted == [*plan.guests]:
         return None
     try:
-        [twin] = Twins.of([todays], booted, request.reports, Path(plan.twin.folder)).folders
+        [twin] = Twins.of([site], booted, request.reports, Path(plan.twin.folder)).folders
     except InputError:
         return None
     absent = [test for test in tests if test.guest not in ("", *booted)]

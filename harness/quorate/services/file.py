@@ -3,7 +3,7 @@
 import re
 from datetime import timedelta
 
-import httpx
+lazy import httpx
 
 from quorate import lab_time
 from quorate.services.connection import RefusedError, raise_if_ours

@@ -4,7 +4,7 @@ import re
 from collections.abc import Callable
 from datetime import timedelta
 
-import httpx
+lazy import httpx
 
 from quorate import deadlines
 from quorate.plan.elements import Guest

@@ -9,7 +9,7 @@ from contextlib import aclosing, suppress
 from datetime import timedelta
 from functools import cache
 
-import httpx
+lazy import httpx
 
 from quorate import deadlines
 from quorate.errors import InputError

@@ -12,13 +12,13 @@ from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
 
-from fabric import Config, Connection
-from fabric.runners import Remote
-from paramiko.ssh_exception import SSHException
+lazy from fabric import Config, Connection
+lazy from paramiko.ssh_exception import SSHException
 
 from quorate import deadlines, lab_time
 from quorate.errors import LabError
 from quorate.plan.elements import Node
+lazy from quorate.target.node_command import RUNNERS
 
 DEFAULT_DEADLINE = timedelta(minutes=2)
 CONNECT_DEADLINE = timedelta(seconds=15)
@@ -52,29 +52,6 @@ class Result:
     def ok(self) -> bool:
         """Whether the exit code is 0."""
         return self.code == 0
-
-
-class _NodeCommand(Remote):  # type: ignore[misc]  # fabric is not typed
-    """A remote command that may reach its deadline after its node is gone."""
-
-    def kill(self) -> None:
-        """Kill the command, and ignore a broken connection.
-
-        An exception here would hide the interrupt that has led to it.
-        """
-        with suppress(OSError, EOFError, SSHException):
-            super().kill()
-
-    def wait(self) -> None:
-        """Wait for the command's end. After an interrupt, invoke would still read all output."""
-        try:
-            super().wait()
-        except BaseException:
-            self.kill()
-            raise
-
-
-RUNNERS = {"runners": {"remote": _NodeCommand}}
 
 
 class BaseShell(ABC):

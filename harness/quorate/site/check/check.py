@@ -200,8 +200,8 @@ def check(files: Files, *, forecast: bool = True) -> Checked:
     return check_site(Site(files), forecast=forecast)
 
 
-def check_site(site: Site, *, forecast: bool) -> Checked:
-    """Check a site that has been read.
+def check_site(site: Site, *, forecast: bool, with_fixes: bool = True) -> Checked:
+    """Check a site that has been read. Only `with_fixes` do its findings have their remedies.
 
     Raises:
         InputError: as `check`.
@@ -219,7 +219,10 @@ def check_site(site: Site, *, forecast: bool) -> Checked:
             checked.note_failure(error)
     broken.sort(key=lambda pair: (SEVERITIES.index(pair[0].severity), pair[0].about == "forecast"))
     for rule, hits in broken:
-        spots = [_spot(checked, rule, hit, _causes(hit, broken)) for hit in hits]
+        if with_fixes:
+            spots = [_spot_with_fix(checked, rule, hit, _causes(hit, broken)) for hit in hits]
+        else:
+            spots = [_spot(checked, rule, hit) for hit in hits]
         checked.findings += _by_risk(checked, rule, spots, risks)
     checked.unused_risks += map(hide, unused_in_check(risks, _subjects_by_rule(checked)))
     if forecast and site.cibs:
@@ -250,7 +253,17 @@ def _causes(hit: Hit, broken: list[tuple[Rule, list[Hit]]]) -> list[str]:
     return [*dict.fromkeys(rule.name for rule, _ in broken if {*rule.explains} & {*hit.causes})]
 
 
-def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
+def _spot(checked: Checked, rule: Rule, hit: Hit) -> Spot:
+    """Return the place of `hit` without secrets, and without any fix or remedy."""
+    hide = checked.secrets.hide
+    text = f"{hit.text} ({hit.unless})" if hit.unless else hit.text
+    subject = hide(subjects.subject(checked.site, hit))
+    harm = accepted.Harm(subject, hide(hit.subject.part), hide(hit.state), hit.is_grave, hit.value)
+    return Spot(hit.place, hide(text), harm, "", "", Fix(rule.name), hit.meant)
+
+
+def _spot_with_fix(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
+    """Return the place of `hit` with its fix. If it follows from `causes`, that is theirs."""
     site, hide = checked.site, checked.secrets.hide
     usual_remedy = _in_its_words(site, rule.instead)
     instead = remedy.filled(usual_remedy, hit.names)
@@ -261,11 +274,9 @@ def _spot(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
     if causes:
         instead = particular = f"Fix {' and '.join(causes)}, from which this follows."
         fix = Fix(rule.name, follows=(*causes,))
-    text = f"{hit.text} ({hit.unless})" if hit.unless else hit.text
     instead = advice(site, fix) or instead
-    subject = hide(subjects.subject(site, hit))
-    harm = accepted.Harm(subject, hide(hit.subject.part), hide(hit.state), hit.is_grave, hit.value)
-    return Spot(hit.place, hide(text), harm, hide(instead), hide(particular), fix, hit.meant)
+    spot = _spot(checked, rule, hit)
+    return spot._replace(instead=hide(instead), particular=hide(particular), fix=fix)
 
 
 def _in_its_words(site: Site, text: str) -> str:

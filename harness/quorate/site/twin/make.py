@@ -15,7 +15,7 @@ from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9, FEW_GUESTS
 from quorate.risks.risk import Risk
 from quorate.site import tools
 from quorate.site.check.accepted import risks_of
-from quorate.site.check.check import check_site, secrets_of
+from quorate.site.check.check import Checked, check_site, secrets_of
 from quorate.site.pacemaker.scheduler_input import set_option
 from quorate.site.read.files import Files
 from quorate.site.read.source import Source
@@ -94,27 +94,38 @@ def make(files: Files, wanted: Sequence[str] = (), own: Entries | None = None) -
         InputError: the lab cannot build it.
         LabError: a program that reads or checks the files is missing.
     """
+    return make_of_site(Site(files), wanted, own or {})
+
+
+def make_of_site(
+    original: Site, wanted: Sequence[str], own: Entries, checked: Checked | None = None
+) -> Made:
+    """Return the twin of a site that has been read, as `make` does.
+
+    `checked` saves the time of a check. It counts only if it is that of `original`.
+    """
     notes = Notes()
-    site = with_host_names(Site(files), notes)
-    hide = secrets_of(site).hide
+    site = with_host_names(original, notes)
     try:
         if site.failed:
             raise tools.Failed(site.failed[0])
         if reason := next(reasons(site), ""):
             raise Refused(reason)
         vms, others = candidates(site)
-        return _made(site, _chosen(site, vms, others, wanted), others, notes, own or {})
+        booted = _chosen(site, vms, others, wanted)
+        is_of_site = checked is not None and checked.site is site
+        return _made(site, booted, others, notes, own, checked if is_of_site else None)
     except (Refused, InputError) as error:
         kind = UnknownGuest if isinstance(error, UnknownGuest) else InputError
-        raise kind(hide(f"no twin of {files.name}: {error}")) from None
+        raise kind(secrets_of(site).hide(f"no twin of {original.files.name}: {error}")) from None
     except tools.Failed as error:
-        raise LabError(hide(str(error))) from None
+        raise LabError(secrets_of(site).hide(str(error))) from None
 
 
-def guest_names(files: Files) -> list[str]:
+def guest_names(site: Site) -> list[str]:
     """Return all names that `wanted` may have."""
     try:
-        return [*_by_name(candidates(with_host_names(Site(files), Notes()))[0])]
+        return [*_by_name(candidates(with_host_names(site, Notes()))[0])]
     except Refused, tools.Failed:  # `make` says why
         return []
 
@@ -146,9 +157,14 @@ def _chosen(
 
 
 def _made(
-    site: Site, vms: Sequence[Workload], others: Mapping[str, str], notes: Notes, own: Entries
+    site: Site,
+    vms: Sequence[Workload],
+    others: Mapping[str, str],
+    notes: Notes,
+    own: Entries,
+    original: Checked | None,
 ) -> Made:
-    hide = secrets_of(site).hide
+    hide = (original.secrets if original else secrets_of(site)).hide
     raw = merge(machines_of(site, vms, notes), sizes_of(site, vms, notes))
     raw = merge(raw, {"twin": {"of": hide(topology_of(site, {}).name or named(site.nodes))}})
     plan, versions = plan_from(raw, "its plan"), versions_of(site, notes)
@@ -174,8 +190,9 @@ def _made(
         raise Refused(f"{why}; {WHY}, and --guest chooses others")
     topology, settings = topology_of(twin, {}), settings_of(twin)
     objectives = limits_for(topology.timers)
-    checked = check_site(_as_installed(twin, plan, vms), forecast=True)
-    note_differences(check_site(site, forecast=True), checked, notes)
+    checked = check_site(_as_installed(twin, plan, vms), forecast=True, with_fixes=False)
+    original = original or check_site(site, forecast=True, with_fixes=False)
+    note_differences(original, checked, notes)
     raw["twin"] |= {
         "pages": {vm.name: page_of(vm, vm.service).model_dump() for vm in vms if vm.service},
         "replaced": notes.replaced.lines(hide, ON_PAGE),

@@ -20,6 +20,7 @@ from quorate.plan.own_vm import gateway_of
 from quorate.plan.sizes import Sizes
 from quorate.services.catalogue import packaged_in, stores_of
 from quorate.site.check.check import clusters
+from quorate.site.site import Site
 from quorate.site.twin.folder import derived_in
 
 from suites.checks.selftest.manual import sample
@@ -154,7 +155,7 @@ def test_only_an_edited_limit_is_a_promise_also_after_the_timers_changed(twin, t
 
 
 def test_the_twins_of_a_gate_and_a_night_have_it(twin, tmp_path):
-    twins = Twins.of([*clusters([EXAMPLE])], ["mail"], tmp_path / "reports", twin)
+    twins = Twins.of([Site(*clusters([EXAMPLE]))], ["mail"], tmp_path / "reports", twin)
     assert twins.sides.changed.own_vm == load(twin).own_vm
 
 

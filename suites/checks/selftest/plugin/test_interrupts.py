@@ -158,7 +158,7 @@ def test_no_test_begins_after_an_interrupt_that_was_caught(tmp_path):
 
 OVER_SSH = """
 from fabric import Config, Connection
-from quorate.target.shell import RUNNERS
+from quorate.target.node_command import RUNNERS
 
 def test_it():
     config = Config(overrides=RUNNERS, runtime_ssh_path="node/config")
