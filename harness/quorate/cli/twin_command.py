@@ -41,7 +41,7 @@ def twin(
     if others:
         raise InputError(f"{files.name} and {others[0].name} are two clusters; name one")
     wanted = [name for names in guest or () for name in names.split(",")]
-    made = make.make(files, wanted, own_vm.split(into / PLAN)[1])
+    made = make.make(files, wanted, own_vm.split_off_own_vms(into / PLAN)[1])
     kept = folder.write(made, into)
     write(folder.summary(made))
     for line in misspelt_risks(made.risks):

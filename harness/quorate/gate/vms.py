@@ -16,8 +16,8 @@ from quorate.site.topology.topology import data_nodes
 from quorate.site.twin.memory import most_vms
 from quorate.site.twin.names import with_host_names
 from quorate.site.twin.notes import Notes
-from quorate.site.twin.refusals import Refused, reasons
-from quorate.site.twin.workloads import Workload, candidates
+from quorate.site.twin.refusals import Refused, reasons_to_refuse
+from quorate.site.twin.workloads import Workload, bootable_workloads
 
 
 class Vm(NamedTuple):
@@ -45,11 +45,11 @@ class Lineup:
         """Return those of `site`. There are none if it can have no twin; `make` then says why."""
         try:
             site = with_host_names(site, Notes())
-            if site.failed or any(reasons(site)):
+            if site.failed or any(reasons_to_refuse(site)):
                 return cls()
             cold = prepared(site, with_state=False) if has_state(site) else None
             running = (settle(site, cold) if cold else present(site)).running
-            vms = {one.name: _vm(one, running) for one in candidates(site)[0]}
+            vms = {one.name: _vm(one, running) for one in bootable_workloads(site)[0]}
             return cls(vms, most_vms(site), len(data_nodes(site)) > 2) if vms else cls()
         except Refused, tools.Failed:
             return cls()

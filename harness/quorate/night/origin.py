@@ -23,7 +23,7 @@ from quorate.site.collect.collect import Login, fetch, login_command, save_visit
 from quorate.site.read.files import Files
 from quorate.site.site import Site
 from quorate.site.twin import folder, make
-from quorate.site.twin.own_vm import split
+from quorate.site.twin.own_vm import split_off_own_vms
 
 COLLECTED = "collected"
 """The folder in `reports` with the files that all nodes last gave."""
@@ -89,7 +89,7 @@ class Origin:
         if lineup.fits:
             return []
         edited = concerned_vms(Site(last), site, lineup) if last else []
-        plan, own = split(self.twin / PLAN)
+        plan, own = split_off_own_vms(self.twin / PLAN)
         first = [*lineup.vms][:1]
         return lineup.first([*first, *own, *(vms[0] for vms in edited), *plan.get("guests", ())])
 

@@ -29,7 +29,7 @@ MOUNT_OPTION = re.compile(r"(no|rel|nodir)atime|(dir)?sync|nobarrier|(barrier|co
 UTILIZATIONS = ("cpu", "host_memory", "hv_memory")
 
 
-def of_vm(vm: Workload, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]:
+def agents_of_vm(vm: Workload, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]:
     """Yield the id and the agent of a VM, and of each resource below it."""
     params = {"config": f"/etc/guests/{vm.name}.xml", "hypervisor": "qemu:///system"}
     # The agent would overwrite the user's sizes with those of the lab's guest.
@@ -42,71 +42,81 @@ def of_vm(vm: Workload, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]
     if vm.owner.params["monitor_scripts"].text == paused_vms.PATH:  # the lab installs that script
         params["monitor_scripts"] = paused_vms.PATH
     agent = "ocf:heartbeat:VirtualDomain"
-    yield (
-        vm.id,
-        with_own_params(vm.owner, agent, params, notes) if vm.owner.is_guest else (agent, params),
-    )
-    yield from of_storage(vm, plan, notes)
+    if vm.owner.is_guest:
+        yield vm.id, with_own_params(vm.owner, agent, params, notes)
+    else:
+        yield vm.id, (agent, params)
+    yield from agents_of_storage(vm, plan, notes)
 
 
-def of_storage(workload: Workload, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]:
+def agents_of_storage(workload: Workload, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]:
     """Yield the id and the agent of each resource below a workload."""
     for layer in workload.storage:
-        yield layer.id, with_own_params(layer, *_of_layer(layer, workload, plan, notes), notes)
+        yield (
+            layer.id,
+            with_own_params(layer, *_agent_of_layer(layer, workload, plan, notes), notes),
+        )
 
 
-def of_lock_manager(site: Site, notes: Notes) -> dict[str, Agent]:
+def agent_of_lock_manager(site: Site, notes: Notes) -> dict[str, Agent]:
     """Return the agent of DLM by its id."""
-    agent = cluster_fs.AGENT, cluster_fs.parameters(site, notes)
+    agent = cluster_fs.AGENT, cluster_fs.dlm_parameters(site, notes)
     dlm = cluster_fs.lock_manager(site)
     return {dlm.id: with_own_params(dlm, *agent, notes)} if dlm else {cluster_fs.ADDED: agent}
 
 
-def of_other(one: Resource, plan: Plan, notes: Notes) -> Agent:
+def stand_in_agent(resource: Resource, plan: Plan, notes: Notes) -> Agent:
     """Return the agent of a resource that no booted VM needs."""
-    if one.type in ("ping", "pingd"):
-        hosts = [str(plan.gateway("lan")) for _ in one.params["host_list"].text.split() or [""]]
-        notes.replaced.add("The lab's gateway, for each ping target", one.id)
-        quick = {"attempts": "1"} if one.type == "pingd" else {}  # its monitor did not wait
+    if resource.type in ("ping", "pingd"):
+        hosts = [
+            str(plan.gateway("lan")) for _ in resource.params["host_list"].text.split() or [""]
+        ]
+        notes.replaced.add("The lab's gateway, for each ping target", resource.id)
+        quick = {"attempts": "1"} if resource.type == "pingd" else {}  # its monitor did not wait
         return with_own_params(
-            one, "ocf:pacemaker:ping", {"host_list": " ".join(hosts), **quick}, notes
+            resource, "ocf:pacemaker:ping", {"host_list": " ".join(hosts), **quick}, notes
         )
-    name = "Stateful" if one.is_promotable else "Dummy"
-    notes.replaced.add(f"Pacemaker's {name}, which does nothing", f"{one.id} ({one.type})")
+    name = "Stateful" if resource.is_promotable else "Dummy"
+    notes.replaced.add(
+        f"Pacemaker's {name}, which does nothing", f"{resource.id} ({resource.type})"
+    )
     return f"ocf:pacemaker:{name}", {}
 
 
-def _of_layer(one: Resource, workload: Workload, plan: Plan, notes: Notes) -> Agent:
+def _agent_of_layer(layer: Resource, workload: Workload, plan: Plan, notes: Notes) -> Agent:
+    """Return the lab's agent for one `layer` of storage: DRBD, a file system or LVM."""
     disk = workload.disk
-    if one.type == "drbd":
-        if workload.volume != (own := volume_of(one)):
+    if layer.type == "drbd":
+        if workload.volume != (real_name := volume_of(layer)):
             text = "Another name for a DRBD resource, because LVM refuses yours for its disk"
-            notes.replaced.add(text, f"{workload.volume} ({own})")
+            notes.replaced.add(text, f"{workload.volume} ({real_name})")
         return "ocf:linbit:drbd", {"drbd_resource": workload.volume}
-    if one.type == "Filesystem":
+    if layer.type == "Filesystem":
         device = disk.device(storage_of(plan.topology).device_of(plan.volumes[workload.volume]))
         params = {"device": device, "directory": disk.folder, "fstype": disk.fstype}
-        if options := [*filter(MOUNT_OPTION.fullmatch, one.params["options"].text.split(","))]:
+        if options := [*filter(MOUNT_OPTION.fullmatch, layer.params["options"].text.split(","))]:
             params["options"] = ",".join(options)
-        notes.replaced.add(f"A new {disk.fstype} below /mnt", f"{one.id} ({one.params['fstype']})")
+        notes.replaced.add(
+            f"A new {disk.fstype} below /mnt", f"{layer.id} ({layer.params['fstype']})"
+        )
         return "ocf:heartbeat:Filesystem", params
-    notes.replaced.add("A new volume group, without tags", one.id)
+    notes.replaced.add("A new volume group, without tags", layer.id)
     if not disk.system_id:
         return "ocf:heartbeat:LVM", {"volgrpname": disk.group}
     params = {"vgname": disk.group, "vg_access_mode": "system_id"}
-    if one.params["lvname"]:
+    if layer.params["lvname"]:
         params["lvname"] = disk.logical_volume
     return "ocf:heartbeat:LVM-activate", params
 
 
-def with_own_params(one: Resource, agent: str, given: dict[str, str], notes: Notes) -> Agent:
-    """Add the user's harmless parameters to those that the lab gives."""
-    names, params = KEPT.get(agent.rpartition(":")[2], "").split(), dict(given)
-    if one.type != agent.rpartition(":")[2] or one.agent == "ocf:heartbeat:drbd":
-        notes.replaced.add(f"{agent}, for another agent of the same job", one.id)
-    for name, value in one.params.items():
-        if name in names and re.fullmatch(r"[\w.-]+|[\d -]+", value.text, re.ASCII):
+def with_own_params(resource: Resource, agent: str, given: dict[str, str], notes: Notes) -> Agent:
+    """Return `agent` with the lab's parameters `given`, and the harmless ones of `resource`."""
+    harmless, params = KEPT.get(agent.rpartition(":")[2], "").split(), dict(given)
+    if resource.type != agent.rpartition(":")[2] or resource.agent == "ocf:heartbeat:drbd":
+        notes.replaced.add(f"{agent}, for another agent of the same job", resource.id)
+    for name, value in resource.params.items():
+        if name in harmless and re.fullmatch(r"[\w.-]+|[\d -]+", value.text, re.ASCII):
             params[name] = value.text
         elif name not in given:
-            notes.left_out.add("Parameters", f"{name} of {one.id}")
+            notes.left_out.add("Parameters", f"{name} of {resource.id}")
     return agent, params

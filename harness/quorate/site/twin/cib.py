@@ -12,40 +12,41 @@ from quorate.site.read.cib import Resource
 from quorate.site.read.xml import Element
 from quorate.site.site import Site
 from quorate.site.twin import agents, cluster_fs, devices, servers
-from quorate.site.twin.cleaning import clean
+from quorate.site.twin.cleaning import clean_cib
 from quorate.site.twin.notes import Notes
-from quorate.site.twin.syntax import remove, set_agent, text_of, uniform
+from quorate.site.twin.syntax import remove, set_agent, text_of, uniform_cib
 from quorate.site.twin.workloads import Workload
 from quorate.survival.cib_edits import child, set_value
 
 
 def cib_of(site: Site, workloads: Sequence[Workload], plan: Plan, notes: Notes) -> str:
     """Return the CIB for the machines of a plan, in which these workloads run."""
-    root = uniform(site)
+    root = uniform_cib(site)
     configuration = child(root, "configuration")
     arbitrators = [node.name for node in plan.members if node not in plan.data_nodes]
     notes.own.add("Pacemaker's options, ids, constraints, operations, timeouts and fencing levels")
-    clean(site, root, arbitrators, notes)
+    clean_cib(site, root, arbitrators, notes)
     _set_nodes(site, child(configuration, "nodes"), plan, notes)
-    real: dict[str, agents.Agent] = {}
-    barred: dict[str, list[str]] = {}
+    real_agents: dict[str, agents.Agent] = {}
+    barred_from: dict[str, list[str]] = {}
     for workload in workloads:
-        found = _real_agents(site, configuration, workload, plan, notes)
-        others = [node for node in site.nodes if node not in plan.guests[workload.name].nodes]
-        real, barred = real | found, barred | dict.fromkeys(found, others)
+        of_workload = _real_agents(site, configuration, workload, plan, notes)
+        other_nodes = [node for node in site.nodes if node not in plan.guests[workload.name].nodes]
+        real_agents |= of_workload
+        barred_from |= dict.fromkeys(of_workload, other_nodes)
     for primitive in [*root.iter("primitive")]:
         name = primitive.get("id", "")
-        one = site.cib.resources.get(name)
-        if not one or name in real:
-            set_agent(primitive, *real[name])
-            _keep_off(configuration, primitive, barred[name], notes)
-        elif one.is_fence_device:
-            devices.replace(site, one, primitive, plan, notes)
+        resource = site.cib.resources.get(name)
+        if not resource or name in real_agents:
+            set_agent(primitive, *real_agents[name])
+            _ban_from_nodes(configuration, primitive, barred_from[name], notes)
+        elif resource.is_fence_device:
+            devices.replace_fence_device(site, resource, primitive, plan, notes)
         else:
-            set_agent(primitive, *agents.of_other(one, plan, notes))
-        if one and one.type == "VirtualDomain":
-            _set_memory(site, one, primitive)
-    devices.add_missing(site, root, plan, notes)
+            set_agent(primitive, *agents.stand_in_agent(resource, plan, notes))
+        if resource and resource.type == "VirtualDomain":
+            _set_memory(site, resource, primitive)
+    devices.add_missing_device(site, root, plan, notes)
     for rule in configuration.findall("constraints/rsc_location/rule"):
         if unknown := sorted(node_attributes.read_by(rule) & node_attributes.unknown(site)):
             notes.left_out.add("Rules on attributes that nothing sets in the lab", *unknown)
@@ -61,11 +62,13 @@ def _real_agents(
         _add_follower(configuration, workload.added, workload.owner, [*plan.topology.nodes])
     locks = {}
     if workload.disk.is_clustered:
-        cluster_fs.complete(site, configuration, [workload.owner, *workload.storage], notes)
-        locks = agents.of_lock_manager(site, notes)
+        cluster_fs.add_locking_and_orders(
+            site, configuration, [workload.owner, *workload.storage], notes
+        )
+        locks = agents.agent_of_lock_manager(site, notes)
     if workload.service:
         return locks | dict(servers.agents_of(workload, workload.service, plan, notes))
-    return locks | dict(agents.of_vm(workload, plan, notes))
+    return locks | dict(agents.agents_of_vm(workload, plan, notes))
 
 
 def with_ties_broken(cib: str, node: str, notes: Notes) -> str:
@@ -87,9 +90,12 @@ def _set_nodes(site: Site, nodes: Element, plan: Plan, notes: Notes) -> None:
     known = {node.get("uname"): node for node in nodes}
     for node in [*nodes]:
         remove(node)
-    pinged = [name for name, one in node_attributes.watchers(site).items() if "ping" in one.type]
+    pinged = [
+        name for name, watcher in node_attributes.watchers(site).items() if "ping" in watcher.type
+    ]
     for member in plan.members:
-        nodes.append(node := known.get(member.name, etree.Element("node", uname=member.name)))
+        node = known.get(member.name, etree.Element("node", uname=member.name))
+        nodes.append(node)
         node.set("id", str(member.id))
         for name, value in node_attributes.when_healthy(site).items():
             if name not in pinged and not name.startswith("master-"):
@@ -100,12 +106,12 @@ def _set_nodes(site: Site, nodes: Element, plan: Plan, notes: Notes) -> None:
 def _add_follower(
     configuration: Element, added: str, owner: Resource, nodes: Sequence[str]
 ) -> None:
-    """Add a resource that runs where another runs, and after it. It adds nothing to any score.
+    """Add the resource `added`, which runs with and after `owner`, and changes no score.
 
     An opt-in cluster needs the locations.
     """
     primitive = etree.SubElement(child(configuration, "resources"), "primitive", id=added)
-    leader = cluster_fs.constrained(owner)
+    leader = cluster_fs.id_in_constraints(owner)
     # A clone runs everywhere, so it does not keep its follower on a node.
     set_value(primitive, "meta_attributes", "resource-stickiness", "1" if owner.is_clone else "0")
     for name, interval in (("start", "0"), ("stop", "0"), ("monitor", "10s")):
@@ -120,17 +126,21 @@ def _add_follower(
         etree.SubElement(constraints, "rsc_location", where, id=f"{added}-on-{node}")
 
 
-def _keep_off(configuration: Element, real: Element, nodes: Sequence[str], notes: Notes) -> None:
+def _ban_from_nodes(
+    configuration: Element, primitive: Element, nodes: Sequence[str], notes: Notes
+) -> None:
     """Ban a resource from the nodes that lack its disk. DRBD 8.4 has at most two copies."""
-    top = [real, *real.iterancestors("group", "clone")][-1]
+    top = [primitive, *primitive.iterancestors("group", "clone")][-1]
     name, constraints = top.get("id", ""), child(configuration, "constraints")
     for node in nodes:
         notes.replaced.add(
             "Bans from a node that only votes, or has no replica", f"{name} from {node}"
         )
         ban = {"rsc": name, "node": node, "score": "-INFINITY", "resource-discovery": "never"}
-        etree.SubElement(constraints, "rsc_location", ban, id=f"lab-{real.get('id')}-not-on-{node}")
-        if real.get("type") == "drbd":
+        etree.SubElement(
+            constraints, "rsc_location", ban, id=f"lab-{primitive.get('id')}-not-on-{node}"
+        )
+        if primitive.get("type") == "drbd":
             set_value(top, "meta_attributes", "clone-max", "2")
 
 

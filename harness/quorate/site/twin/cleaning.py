@@ -33,45 +33,52 @@ DROPPED = {"alerts/*": "Alerts", "acls/*": "ACLs", "constraints/rsc_ticket": "Ti
 
 
 def _drop_elements(root: Element, notes: Notes) -> None:
+    """Remove the alerts, ACLs, tickets, bans of DRBD's handler, and all parameters of resources."""
     for path, what in DROPPED.items():
-        for one in root.findall(f"configuration/{path}"):
-            notes.left_out.add(what, one.get("id", ""))
-            remove(one)
-    for one in root.findall("configuration/constraints/*"):
-        if (name := one.get("id", "")).startswith(CONSTRAINT):
+        for element in root.findall(f"configuration/{path}"):
+            notes.left_out.add(what, element.get("id", ""))
+            remove(element)
+    for constraint in root.findall("configuration/constraints/*"):
+        if (name := constraint.get("id", "")).startswith(CONSTRAINT):
             notes.left_out.add("State of the moment", name)
-            remove(one)
+            remove(constraint)
         elif name.startswith("cli-"):
             notes.own.add("Constraints that a move by hand has left", name)
-    for one in [*root.iter("instance_attributes")]:
-        if next(one.iterancestors()).tag not in ("node", "op"):
-            remove(one)
+    for parameters in [*root.iter("instance_attributes")]:
+        if next(parameters.iterancestors()).tag not in ("node", "op"):
+            remove(parameters)
 
 
-def clean(site: Site, root: Element, arbitrators: Collection[str], notes: Notes) -> None:
-    """Clean a CIB. Its resources then have no parameters."""
+def clean_cib(site: Site, root: Element, arbitrators: Collection[str], notes: Notes) -> None:
+    """Remove state, secrets and unknown settings from the CIB `root`, and all parameters."""
     _drop_elements(root, notes)
-    read = {name for name in _read_attributes(root) if _disguise(root, name, notes)}
+    used_attributes = set()
+    for name in _attributes_in_use(root):
+        if _disguise_attribute(root, name, notes):
+            used_attributes.add(name)
     for pair in [*root.iter("nvpair")]:
         if (pair.get("name"), pair.get("value")) == ("requires", "unfencing"):
             pair.set("value", "fencing")
-        if not _stays(site, pair, read, arbitrators, notes):
+        if not _may_keep_setting(site, pair, used_attributes, arbitrators, notes):
             remove(pair)
 
 
-def _read_attributes(root: Element) -> list[str]:
+def _attributes_in_use(root: Element) -> list[str]:
+    """Return the node attributes that rules, constraints or fencing levels read."""
     keys = ("node-attribute", "target-attribute")
-    names = {one.get(key, "") for one in root.iter() for key in keys}
+    names = {element.get(key, "") for element in root.iter() for key in keys}
     names.update(*map(node_attributes.read_by, root.iter("rule")))
     return sorted(names - {""})
 
 
-def _disguise(root: Element, name: str, notes: Notes) -> bool:
+def _disguise_attribute(root: Element, name: str, notes: Notes) -> bool:
     """Give a node attribute other values if its own may be secrets. Return whether it can stay.
 
     Values that were equal stay equal, so a rule that compares them keeps its effect.
     """
-    pairs = [p for p in root.iterfind("configuration/nodes//nvpair") if p.get("name") == name]
+    pairs = [
+        pair for pair in root.iterfind("configuration/nodes//nvpair") if pair.get("name") == name
+    ]
     is_plain = all(PLAIN.fullmatch(pair.get("value", "")) for pair in pairs)
     if is_plain and not re.search(SECRET, name, re.IGNORECASE):
         return True
@@ -79,7 +86,9 @@ def _disguise(root: Element, name: str, notes: Notes) -> bool:
     is_score = any(rule.get("score-attribute") == name for rule in root.iter("rule"))
     if is_score or any(test.get("operation", "").startswith(("lt", "gt")) for test in tests):
         return all(re.fullmatch(r"-?\d{1,4}", pair.get("value", "")) for pair in pairs)
-    levels = [f for f in root.iter("fencing-level") if f.get("target-attribute") == name]
+    levels = [
+        level for level in root.iter("fencing-level") if level.get("target-attribute") == name
+    ]
     aliases: dict[str, str] = {}
     for element, key in product((*pairs, *tests, *levels), ("value", "target-value")):
         if value := element.get(key):
@@ -88,21 +97,24 @@ def _disguise(root: Element, name: str, notes: Notes) -> bool:
     return True
 
 
-def _stays(
-    site: Site, pair: Element, read: set[str], arbitrators: Collection[str], notes: Notes
+def _may_keep_setting(
+    site: Site, pair: Element, used_attributes: set[str], arbitrators: Collection[str], notes: Notes
 ) -> bool:
+    """Return whether the nvpair `pair` stays in the twin. If not, note why."""
     value = Value(pair.get("name", ""), pair.get("value", ""), site.options.place)
     within, owner, *_ = pair.iterancestors()
     whose = owner.get("uname") or owner.get("id") or "the cluster"
     if value.name in UNSAID.split():
         return False
-    devices = [one for one in site.cib.members(whose) if one.is_fence_device]
-    is_meant = devices if value.name == "target-role" else whose in arbitrators
-    if _is_state(value) and not (is_meant and value.name in ("target-role", "standby")):
+    fence_devices = [member for member in site.cib.members(whose) if member.is_fence_device]
+    is_meant = fence_devices if value.name == "target-role" else whose in arbitrators
+    if _is_temporary_state(value) and not (is_meant and value.name in ("target-role", "standby")):
         notes.left_out.add("State of the moment", f"{value} of {whose}")
         return False
     is_amount = within.tag == "utilization" and value.text.isdecimal()
-    is_known = value.name in KEPT or is_amount or (owner.tag == "node" and value.name in read)
+    is_known = (
+        value.name in KEPT or is_amount or (owner.tag == "node" and value.name in used_attributes)
+    )
     is_refused = value.name == "stonith-action" and value.text not in ("reboot", "off")
     if is_known and PLAIN.fullmatch(value.text) and not is_refused:
         return True
@@ -110,7 +122,10 @@ def _stays(
     return False
 
 
-def _is_state(value: Value) -> bool:
+def _is_temporary_state(value: Value) -> bool:
+    """Return whether `value` stops or unmanages something, as for a maintenance."""
     if value.name == "target-role":
         return value.is_("stopped", "slave", "unpromoted")
-    return value.off if value.name == "is-managed" else value.name in STATE and value.on
+    if value.name == "is-managed":
+        return value.off
+    return value.name in STATE and value.on

@@ -29,8 +29,10 @@ def type_of(resource: Resource) -> str:
 
 def lock_manager(site: Site) -> Resource | None:
     """Return the clone that runs DLM. The same agent once ran gfs_controld too."""
-    found = site.cib.of_type(*storage_dependencies.LOCK_MANAGERS)
-    return next((r for r in found if r.is_clone and "gfs" not in r.params["daemon"].text), None)
+    for resource in site.cib.of_type(*storage_dependencies.LOCK_MANAGERS):
+        if resource.is_clone and "gfs" not in resource.params["daemon"].text:
+            return resource
+    return None
 
 
 def obstacles(site: Site) -> Iterator[str]:
@@ -39,8 +41,8 @@ def obstacles(site: Site) -> Iterator[str]:
         yield "its file system has neither DLM nor STONITH in Pacemaker; use --inventory"
 
 
-def parameters(site: Site, notes: Notes) -> dict[str, str]:
-    """Return those of DLM's agent, which would else guess them from its id."""
+def dlm_parameters(site: Site, notes: Notes) -> dict[str, str]:
+    """Return the parameters of DLM's agent, which would else guess them from its id."""
     params = {"daemon": "dlm_controld", "args": "-s 0"}
     notes.replaced.add("DLM has its default settings, without dlm.conf or your arguments")
     notes.replaced.add("DLM can fence. On Debian 13 that needs a fix; see docs/findings.md")
@@ -50,8 +52,10 @@ def parameters(site: Site, notes: Notes) -> dict[str, str]:
     return params
 
 
-def complete(site: Site, configuration: Element, stack: Sequence[Resource], notes: Notes) -> None:
-    """Add what a workload on these layers needs to start in a new cluster.
+def add_locking_and_orders(
+    site: Site, configuration: Element, stack: Sequence[Resource], notes: Notes
+) -> None:
+    """Add DLM and the orders that the layers of `stack` need to start in a new cluster.
 
     A running cluster fails over without an order between clones, but the lab starts all at once.
     """
@@ -68,16 +72,17 @@ def complete(site: Site, configuration: Element, stack: Sequence[Resource], note
             text = "Mandatory orders, without which a start of the whole cluster fails"
             notes.replaced.add(text, f"{user.id} after {lower.id}")
             action = "promote" if lower.is_promotable else "start"
-            _add_order(configuration, constrained(lower), action, user)
+            _add_order(configuration, id_in_constraints(lower), action, user)
 
 
-def constrained(resource: Resource) -> str:
+def id_in_constraints(resource: Resource) -> str:
     """Return the id by which a constraint names a resource: that of its clone, if it has one."""
     return resource.parents[-1].get("id", "") if resource.is_clone else resource.id
 
 
 def _add_order(configuration: Element, first: str, action: str, user: Resource) -> None:
-    constraints, then = child(configuration, "constraints"), constrained(user)
+    """Let `user` start after the `action` of `first`, unless that order was added before."""
+    constraints, then = child(configuration, "constraints"), id_in_constraints(user)
     name = f"lab-{then}-after-{first}"
     if first != then and all(order.get("id") != name for order in constraints):
         order = {"first": first, "first-action": action, "then": then, "then-action": "start"}
@@ -85,6 +90,7 @@ def _add_order(configuration: Element, first: str, action: str, user: Resource) 
 
 
 def _add_lock_manager(configuration: Element, nodes: Sequence[str]) -> None:
+    """Add the lab's clone of DLM on `nodes`, unless it was added before."""
     if configuration.find(f"resources/clone/primitive[@id='{ADDED}']") is not None:
         return
     clone = etree.SubElement(child(configuration, "resources"), "clone", id=f"{ADDED}-clone")

@@ -32,16 +32,17 @@ REPLACED = """version cluster_name transport interface key keyfile provider devi
 
 
 def corosync_of(site: Site, plan: Plan, notes: Notes) -> str:
-    """Return the file for the machines of a plan."""
+    """Return the corosync.conf of `site` for the machines of `plan`."""
     nodes = []
     for node in plan.members:
         lines = [f"name: {node}", f"nodeid: {node.id}", f"quorum_votes: {node.votes}"]
-        lines += (f"ring{n}_addr: {node.addresses[r]}" for n, r in enumerate(plan.corosync.rings))
+        for number, network in enumerate(plan.corosync.rings):
+            lines.append(f"ring{number}_addr: {node.addresses[network]}")
         nodes += section("node", lines)
     lines = [
-        *section("totem", _totem(site, plan, notes)),
+        *section("totem", _totem_lines(site, plan, notes)),
         *section("nodelist", nodes),
-        *section("quorum", _renumbered(site, _quorum(site, plan, notes), notes)),
+        *section("quorum", _with_lab_node_ids(site, _quorum_lines(site, plan, notes), notes)),
         *section("logging", ["to_syslog: yes", "to_stderr: no"]),
     ]
     return "\n".join(lines) + "\n"
@@ -60,13 +61,16 @@ def assumes_two_node(site: Site) -> bool:
     return len(site.nodes) == 2 and not site.corosync.quorum
 
 
-def node_ids(own: Topology) -> dict[int, int]:
+def node_ids(topology: Topology) -> dict[int, int]:
     """Return each member's id in the lab. Corosync 2 made ids from addresses, too high for knet."""
-    ids = sorted(node.id for node in own.nodes.values())
-    return {one: rank if ids[-1] > HIGHEST_NODE_ID else one for rank, one in enumerate(ids, 1)}
+    ids = sorted(node.id for node in topology.nodes.values())
+    if ids and ids[-1] > HIGHEST_NODE_ID:
+        return {node_id: rank for rank, node_id in enumerate(ids, 1)}
+    return {node_id: node_id for node_id in ids}
 
 
-def _renumbered(site: Site, lines: Iterable[str], notes: Notes) -> Iterator[str]:
+def _with_lab_node_ids(site: Site, lines: Iterable[str], notes: Notes) -> Iterator[str]:
+    """Yield the `lines` of the quorum section, with the lab's ids for its tie breakers."""
     ids = {str(old): str(new) for old, new in node_ids(topology_of(site, {})).items() if old != new}
     if ids:
         notes.replaced.add("Node ids from 1 in the same order, since yours are too high for knet")
@@ -75,24 +79,25 @@ def _renumbered(site: Site, lines: Iterable[str], notes: Notes) -> Iterator[str]
         yield " ".join(ids.get(word, word) for word in line.split(" ")) if names_ids else line
 
 
-def _totem(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
+def _totem_lines(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
+    """Yield the lines of the twin's totem section."""
     totem, rings = site.corosync.totem, len(plan.corosync.rings)
-    own = totem["transport"].value
+    real_transport = totem["transport"].value
     keys = totem["crypto_hash"] or totem["secauth"] or totem["crypto_cipher"]
     is_keyed = keys.value not in ("", "none", "off")
-    transport = "udpu" if own == "udpu" and not is_keyed and rings == 1 else "knet"
+    transport = "udpu" if real_transport == "udpu" and not is_keyed and rings == 1 else "knet"
     is_old = () < versions.pacemaker(site) < (2,)
     if not totem:
         notes.replaced.add("The files have no corosync.conf, so one ring and defaults are assumed")
-    elif own != transport and (own or is_old):
+    elif real_transport != transport and (real_transport or is_old):
         notes.replaced.add("Corosync's transport is knet")
     yield from ("version: 2", f"cluster_name: {plan.corosync.cluster_name}")
     yield f"transport: {transport}"
     yield from (line for line in _copied_options(totem, notes) if line != "crypto_cipher: 3des")
     yield from _former_defaults(site, notes)
-    for one in totem.all("interface"):
-        number = (one["linknumber"] or one["ringnumber"]).number(0)
-        if (lines := [*_copied_options(one, notes)]) and number < rings:
+    for interface in totem.all("interface"):
+        number = (interface["linknumber"] or interface["ringnumber"]).number(0)
+        if (lines := [*_copied_options(interface, notes)]) and number < rings:
             yield from section("interface", [f"linknumber: {number}", *lines])
 
 
@@ -119,7 +124,8 @@ def _former_defaults(site: Site, notes: Notes) -> Iterator[str]:
         yield "crypto_hash: sha1"
 
 
-def _quorum(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
+def _quorum_lines(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
+    """Yield the lines of the twin's quorum section, with its quorum device."""
     yield "provider: corosync_votequorum"
     yield from _copied_options(site.corosync.quorum, notes)
     if assumes_two_node(site):
@@ -134,11 +140,12 @@ def _quorum(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
         )
 
 
-def _copied_options(own: Directive, notes: Notes) -> Iterator[str]:
-    names = KEPT.get(own.name.rstrip(":"), "").split()
-    for one in own.entries:
-        if one.name in names and re.fullmatch(r"\w+( \d+)*", one.value, re.ASCII):
-            notes.own.add("Corosync", str(one))
-            yield f"{one.name}: {one.value}"
-        elif one.name not in REPLACED.split():
-            notes.left_out.add("Of corosync.conf", one.name)
+def _copied_options(real_section: Directive, notes: Notes) -> Iterator[str]:
+    """Yield the options of `real_section` that the twin keeps, and note the others."""
+    names = KEPT.get(real_section.name.rstrip(":"), "").split()
+    for option in real_section.entries:
+        if option.name in names and re.fullmatch(r"\w+( \d+)*", option.value, re.ASCII):
+            notes.own.add("Corosync", str(option))
+            yield f"{option.name}: {option.value}"
+        elif option.name not in REPLACED.split():
+            notes.left_out.add("Of corosync.conf", option.name)

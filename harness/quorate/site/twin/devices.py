@@ -33,24 +33,30 @@ ADDED, ADDED_DELAY_S = "lab-fence", 5
 
 
 def has_only_sbd(site: Site) -> bool:
-    """Return whether SBD on a disk is all its fencing, with timers that the lab's SBD takes."""
-    waits_s = [sbd.msgwait_s(site, one) for one in fencing.devices(site)]
+    """Return whether `site` fences only by SBD on a disk, with timers that the lab's SBD takes."""
+    waits_s = [sbd.msgwait_s(site, device) for device in fencing.devices(site)]
     most_s = min(LONGEST_MSGWAIT_S, site.options["stonith-timeout"].seconds(60) - 1)
-    return bool(waits_s) and all(4 <= s <= most_s for s in waits_s) and not sbd.is_trusted(site)
+    return (
+        bool(waits_s)
+        and all(4 <= wait_s <= most_s for wait_s in waits_s)
+        and not sbd.is_trusted(site)
+    )
 
 
-def replace(site: Site, device: Resource, primitive: Element, plan: Plan, notes: Notes) -> None:
-    """Make a primitive the lab's fence device."""
-    params = _timers(site, device, plan, notes)
-    hosts = _hosts(site, device, notes)
-    plugs = _plugs(site, device, hosts)
+def replace_fence_device(
+    site: Site, device: Resource, primitive: Element, plan: Plan, notes: Notes
+) -> None:
+    """Turn `primitive` into the lab's fence device, with the targets and delays of `device`."""
+    params = _timing_params(site, device, plan, notes)
+    hosts = _host_list(site, device, notes)
+    plugs = _plug_by_node(site, device, hosts)
     if any(node != plug for node, plug in plugs.items()):
         params["pcmk_host_map"] = ";".join(f"{node}:{plug}" for node, plug in plugs.items())
         notes.replaced.add("Fence devices that fail or hit another node, as yours do", device.id)
     params |= _idle_actions(device)
     if device.type in (*fence_device.PRETEND, "fence_heuristics_ping"):
         params |= {"pcmk_reboot_action": "monitor", "pcmk_off_action": "monitor"}
-    _set(primitive, plan, hosts, params)
+    _set_fence_agent(primitive, plan, hosts, params)
     notes.replaced.add(
         f"{primitive.get('type')}, with the same targets and delays", f"{device.id} ({device.type})"
     )
@@ -69,9 +75,13 @@ def _idle_actions(device: Resource) -> dict[str, str]:
     }
 
 
-def _timers(site: Site, device: Resource, plan: Plan, notes: Notes) -> dict[str, str]:
-    """Return the delays, timeouts and actions. Name each other parameter."""
-    params = {n: v.text for n, v in device.params.items() if KEPT.fullmatch(f"{n}={v.text}")}
+def _timing_params(site: Site, device: Resource, plan: Plan, notes: Notes) -> dict[str, str]:
+    """Return the delays, timeouts and actions of `device`. Note each other parameter."""
+    params = {
+        name: value.text
+        for name, value in device.params.items()
+        if KEPT.fullmatch(f"{name}={value.text}")
+    }
     if msgwait_s := sbd.msgwait_s(site, device):
         notes.replaced.add(f"A msgwait of {msgwait_s} s is assumed", device.id)
     if wait_s := device.params["power_wait"].seconds():
@@ -85,7 +95,7 @@ def _timers(site: Site, device: Resource, plan: Plan, notes: Notes) -> dict[str,
     return params
 
 
-def add_missing(site: Site, root: Element, plan: Plan, notes: Notes) -> None:
+def add_missing_device(site: Site, root: Element, plan: Plan, notes: Notes) -> None:
     """Add a device for a watchdog, or if the files do not show how nodes are fenced."""
     if fencing.by_watchdog(site):
         notes.replaced.add("fence_virt after stonith-watchdog-timeout, for the watchdog", ADDED)
@@ -96,13 +106,16 @@ def add_missing(site: Site, root: Element, plan: Plan, notes: Notes) -> None:
     else:
         return
     primitive = etree.SubElement(root.findall("configuration/resources")[0], "primitive", id=ADDED)
-    _set(primitive, plan, site.nodes, {"pcmk_delay_base": delay})
+    _set_fence_agent(primitive, plan, site.nodes, {"pcmk_delay_base": delay})
     for level in root.iter("fencing-level"):
         names = level.get("devices", "").split(",")
-        level.set("devices", ",".join(ADDED if one == "watchdog" else one for one in names))
+        level.set("devices", ",".join(ADDED if name == "watchdog" else name for name in names))
 
 
-def _set(primitive: Element, plan: Plan, hosts: list[str], params: dict[str, str]) -> None:
+def _set_fence_agent(
+    primitive: Element, plan: Plan, hosts: list[str], params: dict[str, str]
+) -> None:
+    """Give `primitive` the agent fence_sbd or fence_virt, for `hosts` and with `params`."""
     listed = {"pcmk_host_check": "static-list", "pcmk_host_list": " ".join(hosts) or NO_PLUG}
     if "sbd" in plan.stack:
         set_agent(primitive, "stonith:fence_sbd", {"devices": SBD_DEVICE} | listed | params)
@@ -111,37 +124,49 @@ def _set(primitive: Element, plan: Plan, hosts: list[str], params: dict[str, str
         set_agent(primitive, "stonith:fence_virt", where | listed | params)
 
 
-def _hosts(site: Site, device: Resource, notes: Notes) -> list[str]:
-    """Return the host list, with the names in it that are no node's."""
+def _host_list(site: Site, device: Resource, notes: Notes) -> list[str]:
+    """Return the host list of `device`, also with the names that are no node's."""
     targets, listed = fencing.targets(site, device), fence_device.listed(device)
     if not listed:
         notes.replaced.add("A host list is assumed, since only the device knows it", device.id)
         if fence_device.is_for_one_machine(device) and targets[1:]:
-            return [n for n in targets if n not in locations.allowed(site, device.id)] or targets
+            return [
+                node for node in targets if node not in locations.allowed(site, device.id)
+            ] or targets
     strays = [name for name in listed if name not in map(str.lower, targets)]
     return targets + [name for name in strays if re.fullmatch(r"[a-z][\w.-]*", name)]
 
 
-def _plugs(site: Site, device: Resource, hosts: list[str]) -> dict[str, str]:
+def _plug_by_node(site: Site, device: Resource, hosts: list[str]) -> dict[str, str]:
     """Return the machine that the lab's device switches off for each node.
 
     Pacemaker takes each plug of a map for a target too (`build_port_aliases` in its fencer).
     The lab's plugs are names of nodes, so for such a node it must do what that node's device does.
     """
-    plugs = {node: _switched(site, device, node) for node in hosts if node in site.nodes}
-    while node := next((one for one in plugs.values() if one not in (*plugs, NO_PLUG)), None):
-        own = (one for one in fencing.devices(site) if node in fencing.targets(site, one))
-        switched = (_switched(site, one, node) for one in own)
-        plugs[node] = next((plug for plug in switched if plug != NO_PLUG), NO_PLUG)
+    plugs = {
+        node: _machine_switched_off(site, device, node) for node in hosts if node in site.nodes
+    }
+    while unmapped := [plug for plug in plugs.values() if plug not in (*plugs, NO_PLUG)]:
+        plugs[unmapped[0]] = _switched_by_any_device(site, unmapped[0])
     return {node: plug for node, plug in plugs.items() if node in hosts or plug != node}
 
 
-def _switched(site: Site, device: Resource, node: str) -> str:
+def _switched_by_any_device(site: Site, node: str) -> str:
+    """Return the machine that the first working fence device of `node` switches off."""
+    for device in fencing.devices(site):
+        if node in fencing.targets(site, device):
+            machine = _machine_switched_off(site, device, node)
+            if machine != NO_PLUG:
+                return machine
+    return NO_PLUG
+
+
+def _machine_switched_off(site: Site, device: Resource, node: str) -> str:
     """Return the machine that the device switches off when it is asked to fence a node."""
     if device.type in fence_device.NEED_HELP or "kdump" in device.type:
         return NO_PLUG
     if not any(fencing.misdirected(site, device, node)):
         return node
-    owners = (fencing.owners(site).get(one, "") for one in fence_device.outlets(device, node))
+    owners = (fencing.owners(site).get(outlet, "") for outlet in fence_device.outlets(device, node))
     others = (node_named(fence_device.plug(device, node), site.nodes), *sorted(owners))
     return next((other for other in others if other not in ("", node)), NO_PLUG)

@@ -31,7 +31,7 @@ QUORUM = ("quorum", "on-no-quorum", "quorum-minimum-redundancy")
 
 
 class Dialect(NamedTuple):
-    """The words of one version."""
+    """The options and the scripts of one version of DRBD."""
 
     version: str
     file: str
@@ -42,13 +42,17 @@ class Dialect(NamedTuple):
     """The fence-peer handlers of drbd-utils."""
 
 
-def _sections(options: Mapping[str, str]) -> dict[str, str]:
+def _section_by_option(options: Mapping[str, str]) -> dict[str, str]:
+    """Return the section of each option, given the `options` of each section."""
     return {name: within for within, names in options.items() for name in names.split()}
 
 
 OF_8_4 = Dialect(
-    "8.4", DRBD, _sections(OPTIONS), ("crm-fence-peer.sh", "stonith_admin-fence-peer.sh")
+    "8.4", DRBD, _section_by_option(OPTIONS), ("crm-fence-peer.sh", "stonith_admin-fence-peer.sh")
 )
 OF_9 = Dialect(
-    "9", DRBD_9, OF_8_4.section | _sections(NEW_IN_9), ("crm-fence-peer.9.sh", *OF_8_4.scripts)
+    "9",
+    DRBD_9,
+    OF_8_4.section | _section_by_option(NEW_IN_9),
+    ("crm-fence-peer.9.sh", *OF_8_4.scripts),
 )

@@ -16,13 +16,14 @@ EVENTS = {"power": "a power cut of", "standby": "standby of", "quorum": "a loss 
 
 
 def note_differences(original: Checked, twin: Checked, notes: Notes) -> None:
-    """Name each finding that went or came, and each forecast that differs."""
+    """Note each finding that only `original` or `twin` has, and each forecast that differs."""
     _compare_findings(original, twin, notes)
     _compare_forecasts(original, twin, notes)
 
 
 def _compare_findings(original: Checked, twin: Checked, notes: Notes) -> None:
-    before, after = _findings(original), _findings(twin)
+    """Note the findings that the twin loses or gains, and the errors that it keeps."""
+    before, after = _places_by_rule(original), _places_by_rule(twin)
     errors = {finding.rule.name for finding in original.of("error")}
     for rule, places in before.items():
         if rule not in after:
@@ -38,23 +39,30 @@ def _compare_findings(original: Checked, twin: Checked, notes: Notes) -> None:
 
 
 def _compare_forecasts(original: Checked, twin: Checked, notes: Notes) -> None:
+    """Note each resource that starts on another node in the twin, or fares otherwise there."""
     if not (original.now and twin.now):
         notes.left_out.add("A comparison of the forecasts, since `quorate check` gives none")
         return
-    moved = False
-    for resource in (r for r in original.site.resources if not r.is_fence_device):
+    starts_elsewhere = False
+    for resource in original.site.resources:
+        if resource.is_fence_device:
+            continue
         yours, ours = (now.running.get(resource.id, []) for now in (original.now, twin.now))
         if yours != ours:
-            moved = True
-            notes.replaced.add("Another placement at the start", _pair(resource.id, ours, yours))
-    forecasts = {(f.event, frozenset(f.nodes)): f for f in twin.forecasts}
+            starts_elsewhere = True
+            notes.replaced.add(
+                "Another placement at the start", _both_placements(resource.id, ours, yours)
+            )
+    forecasts = {(of_twin.event, frozenset(of_twin.nodes)): of_twin for of_twin in twin.forecasts}
     for forecast in original.forecasts:
         other = forecasts.get((forecast.event, frozenset(forecast.nodes)))
-        if other and (changes := [*_changes(forecast, other, moved=moved)]):
-            notes.replaced.add(f"Another forecast for {_event(forecast)}", *changes)
+        if other and (
+            changes := [*_forecast_differences(forecast, other, starts_elsewhere=starts_elsewhere)]
+        ):
+            notes.replaced.add(f"Another forecast for {_event_in_words(forecast)}", *changes)
 
 
-def certain_failures(twin: Checked, real: Collection[str]) -> Iterator[str]:
+def certain_failures(twin: Checked, booted: Collection[str]) -> Iterator[str]:
     """Yield why a power cut of the twin must fail, with the way out."""
     site = twin.site
     if not fencing.is_on(site):
@@ -68,16 +76,17 @@ def certain_failures(twin: Checked, real: Collection[str]) -> Iterator[str]:
             "`quorate rules handler-misreads-cib` has the fix; --profile debian-12 avoids it."
         )
         return
-    for forecast in (f for f in twin.forecasts if f.event == "power"):
-        if down := [f for f in forecast.fates if f.what == "down" and f.resource in real]:
+    for forecast in twin.forecasts:
+        down = [fate for fate in forecast.fates if fate.what == "down" and fate.resource in booted]
+        if down and forecast.event == "power":
             yield (
-                f"The test of {_event(forecast)} will fail: {down[0].resource} stays down "
+                f"The test of {_event_in_words(forecast)} will fail: {down[0].resource} stays down "
                 f"({down[0].why}). `quorate check` has the fix."
             )
 
 
-def _findings(checked: Checked) -> dict[str, int]:
-    """Count each rule's remarks. Copies of a file on several nodes count once."""
+def _places_by_rule(checked: Checked) -> dict[str, int]:
+    """Return how many places break each rule. Copies of a file on several nodes count once."""
     return {
         finding.rule.name: len({remark.text for remark in finding.remarks})
         for finding in checked.findings
@@ -85,8 +94,13 @@ def _findings(checked: Checked) -> dict[str, int]:
     }
 
 
-def _changes(original: Forecast, twin: Forecast, *, moved: bool) -> Iterator[str]:
-    """After another start, only whether a resource runs can be compared."""
+def _forecast_differences(
+    original: Forecast, twin: Forecast, *, starts_elsewhere: bool
+) -> Iterator[str]:
+    """Yield how the twin's forecast of an event differs from the `original`.
+
+    After another start, only whether a resource runs can be compared.
+    """
     if original.quorate != twin.quorate:
         yield f"only {'the twin' if twin.quorate else 'your cluster'} keeps quorum"
     if original.unfenced != twin.unfenced:
@@ -94,14 +108,16 @@ def _changes(original: Forecast, twin: Forecast, *, moved: bool) -> Iterator[str
     nodes = {fate.resource: fate.nodes for fate in twin.fates}
     for fate in original.fates:
         ours = nodes.get(fate.resource, ())
-        if bool(ours) != bool(fate.nodes) or (ours != fate.nodes and not moved):
-            yield _pair(fate.resource, ours, fate.nodes)
+        if bool(ours) != bool(fate.nodes) or (ours != fate.nodes and not starts_elsewhere):
+            yield _both_placements(fate.resource, ours, fate.nodes)
 
 
-def _event(forecast: Forecast) -> str:
+def _event_in_words(forecast: Forecast) -> str:
+    """Return the event of `forecast`, as `a power cut of east`."""
     return f"{EVENTS[forecast.event]} {' and '.join(forecast.nodes)}".strip()
 
 
-def _pair(resource: str, twin: Collection[str], original: Collection[str]) -> str:
+def _both_placements(resource: str, twin: Collection[str], original: Collection[str]) -> str:
+    """Return where `resource` runs on both sides, as `mail on east (yours: down)`."""
     ours, yours = (f"on {' and '.join(nodes)}" if nodes else "down" for nodes in (twin, original))
     return f"{resource} {ours} (yours: {yours})"

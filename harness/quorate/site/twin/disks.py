@@ -11,7 +11,7 @@ from quorate.site.read.cib import Resource
 from quorate.site.site import Site
 from quorate.site.takeover import vm_parts
 from quorate.site.twin import cluster_fs
-from quorate.site.twin.names import distinct, for_lvm
+from quorate.site.twin.names import distinct_name, volume_name
 from quorate.site.twin.notes import Notes
 
 LAB_GROUP = "vg_guests"
@@ -20,30 +20,36 @@ LAB_GROUP = "vg_guests"
 
 def disk_of(site: Site, owner: Resource, storage: Sequence[Resource], name: str) -> Disk:
     """Return the disk of a VM or a service on its layers of storage."""
-    found = _driver(site, owner)
+    keys = _driver_settings(site, owner)
     for layer in storage:
         if layer.type == "Filesystem":
-            found["folder"], name = f"/mnt/{distinct(layer.id)}", layer.id
-            found["fstype"] = cluster_fs.type_of(layer) or "ext4"
+            name = layer.id
+            keys["folder"] = f"/mnt/{distinct_name(layer.id)}"
+            keys["fstype"] = cluster_fs.type_of(layer) or "ext4"
         elif layer.type != "drbd":
             group = (layer.params["vgname"] or layer.params["volgrpname"]).text or layer.id
-            found["group"] = f"{group}_own" if group == LAB_GROUP else distinct(group)
-            found["system_id"] = layer.type == "LVM-activate" and not layer.is_clone
-            found["logical_volume"] = for_lvm(distinct(layer.params["lvname"].text or name))
-    return Disk.model_validate(found)
+            keys["group"] = f"{group}_own" if group == LAB_GROUP else distinct_name(group)
+            keys["system_id"] = layer.type == "LVM-activate" and not layer.is_clone
+            keys["logical_volume"] = volume_name(distinct_name(layer.params["lvname"].text or name))
+    return Disk.model_validate(keys)
 
 
-def _driver(site: Site, owner: Resource) -> dict[str, object]:
+def _driver_settings(site: Site, owner: Resource) -> dict[str, object]:
+    """Return the cache mode and the error policy of the first disk of the VM `owner`."""
     definition = site.definition_of(owner) if owner.is_guest else None
     devices = definition.root.findall("devices/disk") if definition else []
     disks = [disk for disk in devices if disk.get("device", "disk") == "disk"]
     if not disks:
         return {}
-    found: dict[str, object] = {"cache": "default", "error_policy": "enospace"}  # as QEMU has them
-    for key, value in (pair for driver in disks[0].iterfind("driver") for pair in driver.items()):
-        if key in found and value in get_args(Disk.model_fields[str(key)].annotation):
-            found[str(key)] = str(value)
-    return found
+    settings: dict[str, object] = {
+        "cache": "default",
+        "error_policy": "enospace",
+    }  # as QEMU has them
+    for driver in disks[0].iterfind("driver"):
+        for key, value in driver.items():
+            if key in settings and value in get_args(Disk.model_fields[str(key)].annotation):
+                settings[str(key)] = str(value)
+    return settings
 
 
 def note_disks(site: Site, owner: Resource, storage: Sequence[Resource], notes: Notes) -> None:
@@ -63,8 +69,10 @@ def note_disks(site: Site, owner: Resource, storage: Sequence[Resource], notes: 
 
 def _note_parts(site: Site, owner: Resource, notes: Notes) -> None:
     """Name the further disks of a VM, and what else it needs of its node."""
-    first = storage_layers.device_of(site, owner)
-    for part in (part for part in vm_parts.of(site, owner) if part.need.name != first):
+    first_disk = storage_layers.device_of(site, owner)
+    for part in vm_parts.of(site, owner):
+        if part.need.name == first_disk:
+            continue
         if part.need.noun == "disk":
             risk = "" if part.answer == "moves" else ", which no resource moves to another node"
             notes.left_out.add(f"Further disks{risk}", f"{part.need.name} of {owner.id}")
@@ -72,9 +80,11 @@ def _note_parts(site: Site, owner: Resource, notes: Notes) -> None:
             notes.left_out.add("What a VM needs of its node", f"{part.label} of {owner.id}")
 
 
-def note_unused_replicas(site: Site, real: Sequence[Resource], notes: Notes) -> None:
+def note_unused_replicas(site: Site, in_use: Sequence[Resource], notes: Notes) -> None:
     """Name the DRBD resources that no test writes to."""
     for replica, drbd in site.managed:
-        if replica not in real and any(c.is_asynchronous for c in replication.links(site, drbd)):
+        if replica not in in_use and any(
+            link.is_asynchronous for link in replication.links(site, drbd)
+        ):
             text = "Writes to asynchronous DRBD resources, which a power cut can lose"
             notes.left_out.add(text, drbd.name)

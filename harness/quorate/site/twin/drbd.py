@@ -26,18 +26,21 @@ OF_8_3 = {"ko-count": "7 (8.3: 0)", "on-io-error": "detach (8.3: pass_on)"}
 
 
 def drbd_of(site: Site, plan: Plan, notes: Notes) -> dict[str, str]:
-    """Return a file with the volumes of a plan, by its name. A site with DRBD 9 gets two."""
-    volumes = plan.volumes.values() if plan.storage == "drbd" else ()
+    """Return DRBD's file for the volumes of `plan`, by its name. A site with DRBD 9 gets two."""
+    volumes = [*plan.volumes.values()] if plan.storage == "drbd" else []
 
-    def text(dialect: Dialect, told: Notes) -> str:
-        lines = (line for one in volumes for line in _resource(site, one, plan, dialect, told))
+    def file_text(dialect: Dialect, notes: Notes) -> str:
+        lines = []
+        for volume in volumes:
+            lines += _resource_section(site, volume, plan, dialect, notes)
         return "".join(f"{line}\n" for line in lines)
 
-    files = {OF_8_4.file: text(OF_8_4, notes)}
-    own = (site.drbd_of(site.cib.resources[volume.resource]) for volume in volumes)
-    if any(drbd and replication.is_version_9(site, drbd) for drbd in own):
-        files[OF_9.file] = text(OF_9, of_9 := Notes())
-        notes.add_further(of_9, "only with your packages of DRBD 9")
+    files = {OF_8_4.file: file_text(OF_8_4, notes)}
+    drbds = (site.drbd_of(site.cib.resources[volume.resource]) for volume in volumes)
+    if any(drbd and replication.is_version_9(site, drbd) for drbd in drbds):
+        notes_of_9 = Notes()
+        files[OF_9.file] = file_text(OF_9, notes_of_9)
+        notes.add_further(notes_of_9, "only with your packages of DRBD 9")
     return files
 
 
@@ -57,10 +60,12 @@ def wrapper_of(
         lacking = [node for node in nodes if not broken_handlers.can_run(site, path, node)]
         if lacking:
             notes.own.add("No fence-peer wrapper, as on the real", *lacking)
-        if copies := [one for one in copies if site.owner_of(one.name) not in lacking]:
+        if copies := [copy for copy in copies if site.owner_of(copy.name) not in lacking]:
             notes.own.add("DRBD", "your copy of the fence-peer wrapper")
-            own = min(copies, key=lambda copy: installed_wrappers.faulty_release(copy) or "sound")
-            return [node for node in nodes if node not in lacking], {WRAPPER: own.text}
+            oldest = min(
+                copies, key=lambda copy: installed_wrappers.faulty_release(copy) or "sound"
+            )
+            return [node for node in nodes if node not in lacking], {WRAPPER: oldest.text}
         if lacking == nodes:
             return [], {}
     notes.left_out.add("Your own fence-peer handler, which does not run in the twin")
@@ -68,38 +73,46 @@ def wrapper_of(
 
 
 def has_stock_handler(link: Options) -> bool:
-    """Return whether it calls the fence-peer script of DRBD 8 itself."""
-    return link.fences and _path(link).endswith("/crm-fence-peer.sh")
+    """Return whether `link` calls the fence-peer script of DRBD 8 directly."""
+    return link.fences and _handler_path(link).endswith("/crm-fence-peer.sh")
 
 
-def _path(link: Options) -> str:
+def _handler_path(link: Options) -> str:
+    """Return the program of the fence-peer handler of `link`, without its arguments."""
     return re.split(r"[\s;&|]", link.handler.value)[0]
 
 
-def _resource(site: Site, volume: Volume, plan: Plan, dialect: Dialect, notes: Notes) -> list[str]:
+def _resource_section(
+    site: Site, volume: Volume, plan: Plan, dialect: Dialect, notes: Notes
+) -> list[str]:
+    """Return the twin's section `resource` for `volume`, with the options of the real one."""
     tiebreakers: tuple[str, ...] = ()
-    if own := site.drbd_of(site.cib.resources[volume.resource]):
-        link = [*replication.links(site, own), own][0]
-        options = dict(_options(own, link, dialect, notes))
-        options |= _handlers(site, link, dialect, notes)
-        if dialect is OF_9 and own.hosts[2:]:
-            tiebreakers = _tiebreakers(own, plan, options, notes)
-        is_old = own.section["syncer"] or own.common["syncer"]
+    if drbd := site.drbd_of(site.cib.resources[volume.resource]):
+        link = [*replication.links(site, drbd), drbd][0]
+        options = dict(_copied_options(drbd, link, dialect, notes))
+        options |= _fencing_handlers(site, link, dialect, notes)
+        if dialect is OF_9 and drbd.hosts[2:]:
+            tiebreakers = _tiebreakers(drbd, plan, options, notes)
+        is_old = drbd.section["syncer"] or drbd.common["syncer"]
         if is_old or () < versions.pacemaker(site) < (1, 1, 10):
-            for name in (name for name in OF_8_3 if name not in options):
-                notes.replaced.add("The defaults of DRBD 8.4", f"{name} {OF_8_3[name]}")
-        if own.hosts[2:] or len(own.devices) > 1:
-            notes.left_out.add("Further hosts or volumes of DRBD", own.name)
-        options |= _second_primary(volume, options, notes)
+            for name, default in OF_8_3.items():
+                if name not in options:
+                    notes.replaced.add("The defaults of DRBD 8.4", f"{name} {default}")
+        if drbd.hosts[2:] or len(drbd.devices) > 1:
+            notes.left_out.add("Further hosts or volumes of DRBD", drbd.name)
+        options |= _assumed_second_primary(volume, options, notes)
     else:
         notes.replaced.add("DRBD's defaults, without fencing, since its files lack", volume.name)
         options = {"allow-two-primaries": "yes"} if volume.primaries == 2 else {}
-    return section(f'resource "{volume}"', [*_lines(volume, plan, dialect, options, tiebreakers)])
+    return section(
+        f'resource "{volume}"', [*_resource_lines(volume, plan, dialect, options, tiebreakers)]
+    )
 
 
-def _lines(
+def _resource_lines(
     volume: Volume, plan: Plan, dialect: Dialect, options: dict[str, str], diskless: Sequence[str]
 ) -> Iterator[str]:
+    """Yield the lines inside a section `resource`: the lab's disk, `options`, and the hosts."""
     yield f"device /dev/drbd{volume.minor};"
     yield f"disk /dev/{LAB_GROUP}/{volume};"
     yield "meta-disk internal;"
@@ -110,46 +123,59 @@ def _lines(
             yield from section(within, stated)
     hosts = (*volume.nodes, *diskless)
     for number, name in enumerate(hosts):
-        own = f"node-id {number}; " * (dialect is OF_9) + "disk none; " * (name in diskless)
+        node_id = f"node-id {number}; " if dialect is OF_9 else ""
+        no_disk = "disk none; " if name in diskless else ""
         address = f"{plan.nodes[name].addresses[plan.replication]}:{volume.port}"
-        yield f'on "{name}" {{ {own}address {address}; }}'
+        yield f'on "{name}" {{ {node_id}{no_disk}address {address}; }}'
     if diskless:
         yield f"connection-mesh {{ hosts {' '.join(map(json.dumps, hosts))}; }}"
 
 
-def _tiebreakers(own: Drbd, plan: Plan, options: dict[str, str], notes: Notes) -> tuple[str, ...]:
-    """Return the machine that stands for the further hosts. Two alone would lose their quorum."""
+def _tiebreakers(drbd: Drbd, plan: Plan, options: dict[str, str], notes: Notes) -> tuple[str, ...]:
+    """Return the machine that stands for the third and further hosts of `drbd`.
+
+    Two hosts alone would lose their quorum. Without such a machine, `options` lose the quorum.
+    """
     if options.get("quorum", "off") == "off":
         return ()
     if not plan.third_machines:
-        notes.left_out.add("DRBD's quorum, for lack of an arbitrator or a quorum device", own.name)
+        notes.left_out.add("DRBD's quorum, for lack of an arbitrator or a quorum device", drbd.name)
         for name in QUORUM:
             options.pop(name, "")
-    elif len(own.hosts) == 3 and own.diskless:
+    elif len(drbd.hosts) == 3 and drbd.diskless:
         notes.own.add("A diskless tiebreaker, which drbd.service starts", *plan.third_machines)
     else:
-        notes.replaced.add("One diskless tiebreaker for the further hosts of", own.name)
+        notes.replaced.add("One diskless tiebreaker for the further hosts of", drbd.name)
     return plan.third_machines
 
 
-def _second_primary(volume: Volume, options: dict[str, str], notes: Notes) -> dict[str, str]:
-    """A file system is mounted on two nodes only with this option. It may stand in another file."""
+def _assumed_second_primary(
+    volume: Volume, options: dict[str, str], notes: Notes
+) -> dict[str, str]:
+    """Return allow-two-primaries if two nodes mount `volume`, and `options` lack it.
+
+    The real cluster cannot run without that option, so it must stand in another file.
+    """
     if volume.primaries == 1 or not volume.mount or "allow-two-primaries" in options:
         return {}
     notes.replaced.add("allow-two-primaries is assumed, since two nodes mount it", volume.name)
     return {"allow-two-primaries": "yes"}
 
 
-def _options(own: Drbd, link: Options, dialect: Dialect, notes: Notes) -> Iterator[tuple[str, str]]:
-    for within, one in (*own.common.walk(), *own.section.walk()):
-        if one.is_section or one is not link[one.name] or one.name in PLACES.split():
+def _copied_options(
+    drbd: Drbd, link: Options, dialect: Dialect, notes: Notes
+) -> Iterator[tuple[str, str]]:
+    """Yield the options in force on `link` that `dialect` takes. Note the others."""
+    for within, option in (*drbd.common.walk(), *drbd.section.walk()):
+        if option.is_section or option is not link[option.name] or option.name in PLACES.split():
             continue
-        name, value = "resync-rate" if one.name == "rate" else one.name, link.word(one.name)
+        name = "resync-rate" if option.name == "rate" else option.name
+        value = link.word(option.name)
         if name.startswith("no-") and name[3:] in dialect.section:
             name, value = name[3:], "no"
         if within.endswith("handlers") or dialect.section.get(name) == "handlers":
             is_hook = name in ("after-resync-target", "unfence-peer")
-            if one is not link.handler and not (is_hook and "crm-unfence-peer" in one.value):
+            if option is not link.handler and not (is_hook and "crm-unfence-peer" in option.value):
                 notes.left_out.add("DRBD's handlers", name)
         elif name in dialect.section and re.fullmatch(r"[\w-]*", value, re.ASCII):
             notes.own.add("DRBD", f"{name} {value}".strip())
@@ -160,11 +186,11 @@ def _options(own: Drbd, link: Options, dialect: Dialect, notes: Notes) -> Iterat
             notes.left_out.add(f"Options that DRBD {dialect.version} lacks", name)
 
 
-def _handlers(
+def _fencing_handlers(
     site: Site, link: Options, dialect: Dialect, notes: Notes
 ) -> Iterator[tuple[str, str]]:
-    """Yield only programs that the lab's nodes have from Debian or from Quorate."""
-    command, path = link.handler.value, _path(link)
+    """Yield the handlers that fence and unfence the peer, as programs that the lab's nodes have."""
+    command, path = link.handler.value, _handler_path(link)
     program, ending = path.rpartition("/")[2], "".join(ENDING.findall(command))
     arguments = "".join(ARGUMENT.findall(command)) if program in dialect.scripts else ""
     unfences = "crm-unfence-peer" in link["after-resync-target"].value + link["unfence-peer"].value
@@ -181,9 +207,8 @@ def _handlers(
                 "The script of `quorate fence-peer`, for the fence-peer of", link.name
             )
         yield "fence-peer", f'"{installed_wrappers.PATH}{ending}"'
-        if not (
-            unfences or installed_wrappers.is_called(site, link) or "crm-fence-peer" in command
-        ):
+        is_known = installed_wrappers.is_called(site, link) or "crm-fence-peer" in command
+        if not (unfences or is_known):
             notes.replaced.add("crm-unfence-peer.sh is added to lift that script's ban", link.name)
             unfences = True
     if command != path + arguments + ending:
@@ -191,14 +216,14 @@ def _handlers(
     if unfences:
         if link["after-resync-target"].value.split()[1:]:
             notes.left_out.add("Further arguments and commands in after-resync-target", link.name)
-        yield _unfencing(link, dialect)
+        yield _unfence_handler(link, dialect)
 
 
-def _unfencing(link: Options, dialect: Dialect) -> tuple[str, str]:
+def _unfence_handler(link: Options, dialect: Dialect) -> tuple[str, str]:
     """Return the handler that lifts a ban. With DRBD 9, the site's hook and script are kept."""
     if dialect is OF_8_4:
         return "after-resync-target", f'"{SCRIPTS}/crm-unfence-peer.sh"'
     hooks = ("unfence-peer", "after-resync-target")
-    hook = next((one for one in hooks if "crm-unfence-peer" in link[one].value), hooks[0])
+    hook = next((name for name in hooks if "crm-unfence-peer" in link[name].value), hooks[0])
     version = "" if "crm-unfence-peer.sh" in link[hook].value else ".9"
     return hook, f'"{SCRIPTS}/crm-unfence-peer{version}.sh"'

@@ -15,7 +15,7 @@ from quorate.plan.load import merge
 from quorate.plan.twin import OBJECTIVES, PLAN, plan_file
 from quorate.risks.file import copy_risks
 from quorate.site.twin.make import Made
-from quorate.site.twin.own_vm import Entries, split
+from quorate.site.twin.own_vm import Entries, split_off_own_vms
 
 WRITTEN = ".quorate-twin"
 """Has the digest of each file that was written, and each limit as `KEY=VALUE`."""
@@ -32,51 +32,53 @@ ABOUT_LIMITS = """\
 """
 
 
-def summary(made: Made) -> str:
-    """Return what is the user's own, what is replaced and what is left out."""
-    lines = [one_line(f"The twin of {made.plan['twin']['of']}")]
+def summary(twin: Made) -> str:
+    """Return the README of `twin`: what is the user's own, what is replaced, what is left out."""
+    lines = [one_line(f"The twin of {twin.plan['twin']['of']}")]
     wrapper = textwrap.TextWrapper(100, "  ", "    ", break_on_hyphens=False)
-    for title, sentences in made.told.items():
-        lines += ["", title, *(wrapper.fill(one_line(one)) for one in sentences)]
+    for heading, sentences in twin.sentences.items():
+        lines += ["", heading, *(wrapper.fill(one_line(sentence)) for sentence in sentences)]
     return "\n".join(lines) + "\n"
 
 
-def write(made: Made, folder: Path, own: Entries | None = None) -> list[str]:
-    """Write or renew a folder. Return the files that were kept, each now beside a `NAME.new`.
+def write(twin: Made, folder: Path, own_vms: Entries | None = None) -> list[str]:
+    """Write `twin` into `folder`. Return the edited files that stay, each beside a `NAME.new`.
 
-    `own` has the entry of the user's own VM. By default, that of the folder stays.
+    `own_vms` has the entry of the user's own VM. By default, that of the folder stays.
 
     Raises:
         InputError: it has other files, or edits that may not fit the new files.
     """
-    before, entries = split(folder / PLAN)
-    own = entries if own is None else own
-    for name in own.keys() - made.plan["guests"].keys():
+    plan_without_own, entries = split_off_own_vms(folder / PLAN)
+    own_vms = entries if own_vms is None else own_vms
+    for name in own_vms.keys() - twin.plan["guests"].keys():
         why = f"{name} has your image, and is not in the new twin"
         raise InputError(f"{folder / PLAN}: {why}; add --guest {name}, or remove that file")
-    bare = ABOUT_PLAN + _yaml(made.plan)
-    files = made.files | {
-        OBJECTIVES: limits_text(made.objectives),
-        "README": summary(made),
-        PLAN: ABOUT_PLAN + _yaml(merge(made.plan, {"guests": own})) if own else bare,
+    bare_plan = ABOUT_PLAN + _as_yaml(twin.plan)
+    files = twin.files | {
+        OBJECTIVES: limits_text(twin.objectives),
+        "README": summary(twin),
+        PLAN: ABOUT_PLAN + _as_yaml(merge(twin.plan, {"guests": own_vms}))
+        if own_vms
+        else bare_plan,
     }
-    known = _known(folder)
-    known |= {_digest(text.encode()) for text in (*files.values(), bare)}
-    known |= {*_limits(made.objectives["kvm"])}
-    if entries and _digest((ABOUT_PLAN + _yaml(before)).encode()) in known:
+    known = _written_digests(folder)
+    known |= {_digest(text.encode()) for text in (*files.values(), bare_plan)}
+    known |= {*_flat_limits(twin.objectives["kvm"])}
+    if entries and _digest((ABOUT_PLAN + _as_yaml(plan_without_own)).encode()) in known:
         known.add(_digest((folder / PLAN).read_bytes()))
     edited = [name for name in files if _is_edited(folder / name, known)]
-    others = [name for name in edited if name != OBJECTIVES]
+    in_the_way = [name for name in edited if name != OBJECTIVES]
     if OBJECTIVES in edited and _is_edited(folder / f"{OBJECTIVES}.new", known):
-        others.append(f"{OBJECTIVES}.new")
-    if others:
+        in_the_way.append(f"{OBJECTIVES}.new")
+    if in_the_way:
         way_out = "move that away, or name another folder with --into"
-        raise InputError(f"{folder}: you have edited {', '.join(others)}; {way_out}")
+        raise InputError(f"{folder}: you have edited {', '.join(in_the_way)}; {way_out}")
     folder.mkdir(parents=True, exist_ok=True)
     write_text(folder / WRITTEN, "\n".join(sorted(known)) + "\n")  # first, in case it is killed
     for name, text in files.items():
         write_text(folder / (f"{name}.new" if name in edited else name), text)
-    copy_risks(made.risks, folder)
+    copy_risks(twin.risks, folder)
     return edited
 
 
@@ -86,10 +88,11 @@ def check_place(folder: Path) -> None:
     Raises:
         InputError: it has other files.
     """
-    _known(folder)
+    _written_digests(folder)
 
 
 def _is_edited(file: Path, known_digests: set[str]) -> bool:
+    """Return whether `file` is a link, or has a content that Quorate never wrote."""
     if file.is_symlink():
         return True
     return file.exists() and _digest(file.read_bytes()) not in known_digests
@@ -97,7 +100,7 @@ def _is_edited(file: Path, known_digests: set[str]) -> bool:
 
 def limits_text(objectives: Mapping[str, Any]) -> str:
     """Return the file of a twin's limits."""
-    return ABOUT_LIMITS + _yaml(objectives)
+    return ABOUT_LIMITS + _as_yaml(objectives)
 
 
 def edited_limits(plan: Path) -> Path | None:
@@ -110,26 +113,35 @@ def writer_of(limits: Path) -> Literal["twin", "user", "both"]:
     """Return who has written a file of limits."""
     if not (limits.name == OBJECTIVES and limits.is_file() and limits.with_name(WRITTEN).is_file()):
         return "user"
-    return "twin" if _digest(limits.read_bytes()) in _known(limits.parent) else "both"
+    return "twin" if _digest(limits.read_bytes()) in _written_digests(limits.parent) else "both"
 
 
 def derived_in(limits: Path) -> Callable[[str, float], bool] | None:
-    """Return for a twin's file whether `quorate twin` wrote a limit, now or with former timers."""
+    """Return a test of whether `quorate twin` wrote a key of `limits` with a value.
+
+    A value for former timers counts too. The file of a user gives None.
+    """
     if (writer := writer_of(limits)) == "user":
         return None
-    known = _known(limits.parent)
-    return lambda key, value: writer == "twin" or {*_limits({key: value})} <= known
+    known = _written_digests(limits.parent)
+    return lambda key, value: writer == "twin" or {*_flat_limits({key: value})} <= known
 
 
-def _limits(classes: Mapping[str, Any]) -> Iterator[str]:
+def _flat_limits(classes: Mapping[str, Any]) -> Iterator[str]:
+    """Yield each of the nested limits in `classes` as `power_cut.hit.reads.longest_s=30`."""
     for key, value in classes.items():
         if isinstance(value, Mapping):
-            yield from (f"{key}.{rest}" for rest in _limits(value))
+            yield from (f"{key}.{rest}" for rest in _flat_limits(value))
         else:
             yield f"{key}={value:g}"
 
 
-def _known(folder: Path) -> set[str]:
+def _written_digests(folder: Path) -> set[str]:
+    """Return the digests and the limits that Quorate has ever written into `folder`.
+
+    Raises:
+        InputError: the folder has files, and is no twin.
+    """
     if (folder / WRITTEN).is_file():
         return {*(folder / WRITTEN).read_text(errors="replace").split()}
     if folder.exists() and any(folder.iterdir()):
@@ -138,10 +150,12 @@ def _known(folder: Path) -> set[str]:
 
 
 def _digest(data: bytes) -> str:
+    """Return the SHA-256 of `data`."""
     return hashlib.sha256(data).hexdigest()
 
 
-def _yaml(values: Mapping[str, Any]) -> str:
+def _as_yaml(values: Mapping[str, Any]) -> str:
+    """Return `values` as YAML, without folded lines."""
     yaml, text = YAML(), io.StringIO()
     yaml.width = 10_000
     yaml.dump(values, text)

@@ -12,7 +12,7 @@ LINKS = ("backplane", "lan")
 def links_of(site: Site, topology: Topology, notes: Notes) -> tuple[list[str], str]:
     """Return the network of each ring, and that of the replication."""
     replication = "lan" if topology.replication == "lan" else "backplane"
-    rings = _rings(topology, notes) if site.corosync.totem else [replication]
+    rings = _networks_of_rings(topology, notes) if site.corosync.totem else [replication]
     uses = [(network, f"ring {number}") for number, network in enumerate(rings)]
     uses += [(replication, "DRBD")] if site.replicas else []
     uses.append(("lan", "the clients"))
@@ -25,7 +25,7 @@ def links_of(site: Site, topology: Topology, notes: Notes) -> tuple[list[str], s
         notes.replaced.add(text, *networks.unresolved)
     for device in fencing.devices(site):
         if network := networks.name_of(fence_device.address(device)):
-            shared = f"Yours share the network of {_users(site, networks, network)}"
+            shared = f"Yours share the network of {_users_of_network(site, networks, network)}"
             text = f"A network for the fence devices. {shared}; the twin cannot show a loss of both"
             notes.replaced.add(text, device.id)
     if networks.name_of(site.corosync.device["net"]["host"].value) not in ("", "lan"):
@@ -33,15 +33,18 @@ def links_of(site: Site, topology: Topology, notes: Notes) -> tuple[list[str], s
     return rings, replication
 
 
-def _users(site: Site, networks: Networks, network: str) -> str:
+def _users_of_network(site: Site, networks: Networks, network: str) -> str:
     """Return what the site has on one of its networks, for example `ring 0 and DRBD`."""
     rings = [f"ring {number}" for number, name in enumerate(networks.rings) if name == network]
     drbd = ["DRBD"] if site.replicas and networks.replication == network else []
     return " and ".join(rings + drbd)
 
 
-def _rings(topology: Topology, notes: Notes) -> list[str]:
-    """Two rings on one network fail together, as one does."""
+def _networks_of_rings(topology: Topology, notes: Notes) -> list[str]:
+    """Return the lab's network for each ring, and for at most two.
+
+    Two rings on one network fail together, as one does.
+    """
     networks = [*dict.fromkeys(ring.network for ring in topology.rings)][:2]
     if len(networks) < len(topology.rings):
         notes.left_out.add("A third ring, or a second one on the same network")

@@ -2,7 +2,6 @@
 
 import re
 from collections.abc import Sequence
-from functools import reduce
 from itertools import count
 from typing import Any
 
@@ -37,93 +36,118 @@ PROFILES = {"qdevice": "qdevice", "sbd": "shared-disk"}
 
 def machines_of(site: Site, vms: Sequence[Workload], notes: Notes) -> Raw:
     """Return the part of a plan that the twin's files are made for."""
-    own, lab = topology_of(site, {}), load()
-    notes.own.add("Nodes", *own.nodes)
+    topology, lab = topology_of(site, {}), load()
+    notes.own.add("Nodes", *topology.nodes)
     release = release_of(site, notes)
-    guests = {vm.name: _guest(site, vm, lab, n, notes) for n, vm in enumerate(vms, start=21)}
-    volumes = _volumes(own, vms, lab)
-    storage = "drbd" if any(vm.replica for vm in vms) else "shared-disk" if volumes else "none"
+    guests = {
+        vm.name: _guest_entry(site, vm, lab, number, notes)
+        for number, vm in enumerate(vms, start=21)
+    }
+    volumes = _volume_entries(topology, vms, lab)
+    storage = "shared-disk" if volumes else "none"
+    if any(vm.replica for vm in vms):
+        storage = "drbd"
     has_sbd = storage == "shared-disk" and has_only_sbd(site)
     remedies, settings = remedies_of(site, notes)
-    rings, replication = links_of(site, own, notes)
-    stack = ["packages", "network", *remedies, *(["sbd"] if has_sbd else []), "membership"]
-    stack += ["qdevice"] if own.qdevices else []
-    stack += ["node_services"] if any(vm.service for vm in vms) else []
-    stack += {"drbd": ["lvm", "drbd"], "shared-disk": ["shared_disk"], "none": []}[storage]
-    stack += ["migration"] if any(guest["live"] for guest in guests.values()) else []
-    stack += ["guests"] if any(vm.domain for vm in vms) else []
-    stack += ["dlm"] if any(vm.disk.is_clustered for vm in vms) else []
+    rings, replication = links_of(site, topology, notes)
+    is_needed = {
+        "sbd": has_sbd,
+        "membership": True,
+        "qdevice": bool(topology.qdevices),
+        "node_services": any(vm.service for vm in vms),
+        "lvm": storage == "drbd",
+        "drbd": storage == "drbd",
+        "shared_disk": storage == "shared-disk",
+        "migration": any(guest["live"] for guest in guests.values()),
+        "guests": any(vm.domain for vm in vms),
+        "dlm": any(vm.disk.is_clustered for vm in vms),
+    }
+    stack = ["packages", "network", *remedies, *(name for name in is_needed if is_needed[name])]
     longest = cluster_fs.LONGEST_CLUSTER_NAME if "dlm" in stack else 63
     return {
         "version": 1,
         "release": release,
         "stack": [*stack, "resources"],
-        **_packages(stack, vms),
-        **merge(settings, _sbd(site, notes) if has_sbd else {}),
-        "nodes": _nodes(own, len(vms), lab),
+        **_package_keys(stack, vms),
+        **merge(settings, _sbd_keys(site, notes) if has_sbd else {}),
+        "nodes": _node_entries(topology, len(vms), lab),
         "guests": guests,
         "storage": storage,
         "volumes": volumes,
         "data_disk_mib": max(lab.data_disk_mib, 2 * len(vms) * lab.guest_disk_mib),
         "replication": replication,
         "corosync": {
-            "cluster_name": re.sub(r"[^A-Za-z0-9-]|^-", "_", own.name)[:longest] or "twin",
+            "cluster_name": re.sub(r"[^A-Za-z0-9-]|^-", "_", topology.name)[:longest] or "twin",
             "rings": rings,
-            "two_node": own.quorum.two_node or assumes_two_node(site),
-            "wait_for_all": own.quorum.wait_for_all or assumes_two_node(site),
+            "two_node": topology.quorum.two_node or assumes_two_node(site),
+            "wait_for_all": topology.quorum.wait_for_all or assumes_two_node(site),
         },
     }
 
 
-def _packages(stack: Sequence[str], vms: Sequence[Workload]) -> Raw:
-    files = [profile_file(PROFILES[name]) for name in stack if name in PROFILES]
-    names: list[str] = [*PACKAGES] if "node_services" in stack else []
-    names += ("postgresql" for vm in vms if vm.database)
-    names += cluster_fs.PACKAGES if "dlm" in stack else ()
-    first: Raw = {"packages": {"data": dict.fromkeys(names, "*")}} if names else {}
-    return reduce(merge, ({"packages": content(one, Plan)["packages"]} for one in files), first)
+def _package_keys(stack: Sequence[str], vms: Sequence[Workload]) -> Raw:
+    """Return the key `packages` with what the components of `stack` and the services need."""
+    names: list[str] = []
+    if "node_services" in stack:
+        names += PACKAGES
+    if any(vm.database for vm in vms):
+        names.append("postgresql")
+    if "dlm" in stack:
+        names += cluster_fs.PACKAGES
+    keys: Raw = {"packages": {"data": dict.fromkeys(names, "*")}} if names else {}
+    for component in stack:
+        if component in PROFILES:
+            profile = content(profile_file(PROFILES[component]), Plan)
+            keys = merge(keys, {"packages": profile["packages"]})
+    return keys
 
 
-def _sbd(site: Site, notes: Notes) -> Raw:
-    stays = not any(one["SBD_PACEMAKER"].off for one in sbd.settings(site))
+def _sbd_keys(site: Site, notes: Notes) -> Raw:
+    """Return the keys that give the lab's SBD the settings of `site`."""
+    watches_pacemaker = not any(file["SBD_PACEMAKER"].off for file in sbd.settings(site))
     delays = [file["SBD_DELAY_START"] for file in sbd.settings(site)]
-    waits = bool(delays) and all(delay and not delay.off for delay in delays)
+    delays_start = bool(delays) and all(delay and not delay.off for delay in delays)
     notes.replaced.add(
         "The lab's SBD on the shared disk",
-        f"SBD_PACEMAKER={'yes' if stays else 'no'}",
-        "an SBD_DELAY_START that outlasts the fencing" if waits else "SBD_DELAY_START=no",
+        f"SBD_PACEMAKER={'yes' if watches_pacemaker else 'no'}",
+        "an SBD_DELAY_START that outlasts the fencing" if delays_start else "SBD_DELAY_START=no",
     )
     for name in (name for file in sbd.settings(site) for name in file):
         if not re.fullmatch("SBD_(PACEMAKER|DELAY_START|DEVICE|WATCHDOG_(DEV|TIMEOUT))", name):
             notes.left_out.add("Of SBD's settings", name)
     timeout_s = settings_of(site)["timings.kvm.stonith_timeout_s"]
     return {
-        "twin": {"sbd_pacemaker": stays, "sbd_delay_start": waits},
+        "twin": {"sbd_pacemaker": watches_pacemaker, "sbd_delay_start": delays_start},
         "fencing": {"per_node": False, "watchdog_s": sbd.watchdog_s(site)},
         "timings": {"kvm": {"stonith_timeout_s": timeout_s}},
     }
 
 
-def _nodes(own: Topology, vms: int, lab: Plan) -> Raw:
-    ids, data_mib = node_ids(own), node_mib_for(vms * (GUEST_MIB + QEMU_MIB))
-    return {
-        name: {
-            "role": node.role.value,
-            **({"id": ids[node.id]} if node.id else {}),
+def _node_entries(topology: Topology, vm_count: int, lab: Plan) -> Raw:
+    """Return the plan's entry for each machine of `topology`, with memory for so many VMs."""
+    ids, data_mib = node_ids(topology), node_mib_for(vm_count * (GUEST_MIB + QEMU_MIB))
+    entries = {}
+    for number, (name, node) in enumerate(topology.machines.items(), start=11):
+        entry: Raw = {"role": node.role.value}
+        if node.id:
+            entry["id"] = ids[node.id]
+        entries[name] = entry | {
             "votes": node.votes,
             "cpus": 1,
             "memory_mib": data_mib if node.role is Role.DATA else THIRD_MIB,
             "addresses": {network: str(subnet[number]) for network, subnet in lab.networks.items()},
         }
-        for number, (name, node) in enumerate(own.machines.items(), start=11)
-    }
+    return entries
 
 
-def _guest(site: Site, vm: Workload, lab: Plan, number: int, notes: Notes) -> Raw:
+def _guest_entry(site: Site, vm: Workload, lab: Plan, number: int, notes: Notes) -> Raw:
+    """Return the plan's entry for `vm`. `number` is the host part of its address."""
     definition, address = site.definition_of(vm.owner), str(lab.networks["lan"][number])
     keys: Raw = {}
     if vm.service:
-        store = "postgresql" if vm.database else "file" if vm.storage else "http"
+        store = "file" if vm.storage else "http"
+        if vm.database:
+            store = "postgresql"
         mounts = [f"mount {vm.disk.folder}"] if vm.storage and not vm.storage[0].is_clone else []
         signs = [f"address {address}", *mounts]
         keys = {"kind": "resource", "services": [store], "signs": signs}
@@ -147,16 +171,17 @@ def _guest(site: Site, vm: Workload, lab: Plan, number: int, notes: Notes) -> Ra
     }
 
 
-def _volumes(own: Topology, vms: Sequence[Workload], lab: Plan) -> Raw:
-    found: Raw = {}
+def _volume_entries(topology: Topology, vms: Sequence[Workload], lab: Plan) -> Raw:
+    """Return the plan's entry for each volume, large enough for the `vms` on it."""
+    volumes: Raw = {}
     for vm in (vm for vm in vms if vm.volume):
         new: Raw = {"mount": vm.disk.folder, "size_mib": 0}
         if vm.replica:
-            volume = own.volumes[volume_of(vm.replica)]
-            taken = {one["minor"] for one in found.values()}
+            volume = topology.volumes[volume_of(vm.replica)]
+            taken = {other["minor"] for other in volumes.values()}
             minor = next(number for number in count(volume.minor) if number not in taken)
             new |= {"resource": vm.replica.id, "minor": minor, "primaries": volume.primaries}
             new["nodes"] = [*volume.nodes[:2]]
         layer_mib = LAYER_MIB if vm.disk.folder or vm.disk.group else 0
-        found.setdefault(vm.volume, new)["size_mib"] += lab.guest_disk_mib + layer_mib
-    return found
+        volumes.setdefault(vm.volume, new)["size_mib"] += lab.guest_disk_mib + layer_mib
+    return volumes

@@ -48,11 +48,14 @@ def sizes_of(site: Site, vms: Sequence[Workload], notes: Notes) -> dict[str, Any
     if unknown or len(real) < len(vms):
         return {}
     for name, vm in real.items():
-        if (own := site.definition_of(vm.owner)) and own.maximum_mib > own.memory_mib:
-            size = f"{name} has {own.memory_mib} of {own.maximum_mib} MiB"
+        if (
+            definition := site.definition_of(vm.owner)
+        ) and definition.maximum_mib > definition.memory_mib:
+            size = f"{name} has {definition.memory_mib} of {definition.maximum_mib} MiB"
             notes.left_out.add("The memory that a balloon holds back", size)
-    ids = {vm.id for vm in vms}
-    others = {g.id: _real_mib(site, g) for g in site.guests if not (g.id in ids or g.is_stopped)}
+    booted = {vm.id for vm in vms}
+    unbooted = [guest for guest in site.guests if not (guest.id in booted or guest.is_stopped)]
+    others = {guest.id: _real_mib(site, guest) for guest in unbooted}
     rooms = _rooms_mib(site, others, notes)
     scale = _scale(site, [*sizes.values()], max(rooms.values(), default=sum(sizes.values())))
     if rooms:
@@ -81,13 +84,13 @@ def _note_headroom(site: Site, nodes: list[str], vms_mib: list[int], notes: Note
 
 
 def _real_mib(site: Site, vm: Resource) -> int:
-    """A VM takes what its definition says, whatever Pacemaker has been told."""
+    """Return the memory of `vm`: that in its definition, or else Pacemaker's utilization."""
     definition = site.definition_of(vm)
     return (definition.memory_mib if definition else 0) or site.memory_mib(vm)
 
 
 def _rooms_mib(site: Site, others: dict[str, int], notes: Notes) -> dict[str, int]:
-    """Return the memory of each data node, or of none."""
+    """Return the real memory of each data node. It is empty if no test can show a shortage."""
     rooms = {node: site.room_mib(node) for node in data_nodes(site)}
     if unknown := [node for node, mib in rooms.items() if mib < LEAST_NODE_MIB]:
         notes.left_out.add(f"{NO_SHORTAGE} until `quorate collect` has read that of", *unknown)

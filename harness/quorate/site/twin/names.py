@@ -12,29 +12,34 @@ from quorate.site.site import Site
 from quorate.site.twin.notes import Notes
 
 
-def word(name: str) -> str:
-    """Return a name that a plan takes for a guest."""
+def plan_name(name: str) -> str:
+    """Return `name` with only those characters that a plan takes for a guest."""
     plain = re.sub(r"[^A-Za-z0-9-]|(?<=-)-", "_", name)
     return (plain if plain[:1].isalpha() else f"vm{plain}")[:31].rstrip("-")
 
 
-def distinct(name: str) -> str:
-    """Return a `word` that no other name gives."""
-    return name if word(name) == name else f"{word(name)[:22]}_{zlib.crc32(name.encode()):08x}"
+def distinct_name(name: str) -> str:
+    """Return a name for a plan that only `name` gives. An altered one gets a checksum."""
+    return (
+        name
+        if plan_name(name) == name
+        else f"{plan_name(name)[:22]}_{zlib.crc32(name.encode()):08x}"
+    )
 
 
-def for_lvm(name: str) -> str:
-    """Return the name of a volume, or another one if LVM or a plan would refuse it."""
+def volume_name(name: str) -> str:
+    """Return `name` for a volume, or another one if LVM or a plan would refuse it."""
     if re.fullmatch(NAMES["volumes"][0], name) and not LVM_WORDS.search(name):
         return name
     return f"lv{re.sub(r'[^A-Za-z0-9]', '', name)[:22]}_{zlib.crc32(name.encode()):08x}"
 
 
-def unused(name: str, taken: Collection[str]) -> str:
-    """Return a `word`, with a number if it is taken."""
-    if word(name) not in taken:
-        return word(name)
-    return next(new for n in count(2) if (new := f"{word(name)[:26]}_{n}") not in taken)
+def unused_name(name: str, taken: Collection[str]) -> str:
+    """Return `name` as a plan takes it, with a number if it is `taken`."""
+    if plan_name(name) not in taken:
+        return plan_name(name)
+    numbered = (f"{plan_name(name)[:26]}_{number}" for number in count(2))
+    return next(candidate for candidate in numbered if candidate not in taken)
 
 
 def with_host_names(site: Site, notes: Notes) -> Site:
@@ -48,13 +53,16 @@ def with_host_names(site: Site, notes: Notes) -> Site:
         if is_address or host in site.nodes or not re.fullmatch(NAMES["nodes"][0], host):
             host = f"lab-node{number}"
         notes.replaced.add("A host name, for a node whose name is none", f"{host} ({node})")
-        sources = [_renamed(source, node, host, is_address=is_address) for source in sources]
+        sources = [
+            _with_node_renamed(source, node, host, is_address=is_address) for source in sources
+        ]
         if is_address:
             sources.append(Source(f"hosts of {host}", "hosts", f"{node} {host}"))
     return site if sources is site.files.sources else Site(replace(site.files, sources=sources))
 
 
-def _renamed(source: Source, node: str, host: str, *, is_address: bool) -> Source:
+def _with_node_renamed(source: Source, node: str, host: str, *, is_address: bool) -> Source:
+    """Return `source` with `host` in place of `node`. DRBD and `hosts` keep an address."""
     if is_address and source.kind in ("drbd", "hosts"):
         return source
     whole = re.compile(rf"(?<![\w.-]){re.escape(node)}(?![\w.-])")

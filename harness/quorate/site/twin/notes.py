@@ -12,12 +12,12 @@ class Topics:
         self._names: dict[str, list[str]] = {}
 
     def add(self, text: str, *names: str) -> None:
-        """Add a sentence, or more names to it."""
+        """Add the sentence `text`, or more `names` to that sentence."""
         self._names.setdefault(text, []).extend(names)
 
     def remove(self, text: str, name: str) -> None:
-        """Take a name from a sentence, and with the last one the sentence."""
-        self._names[text] = [one for one in self._names.get(text, ()) if one != name]
+        """Take `name` from the sentence `text`. With its last name, the sentence goes."""
+        self._names[text] = [other for other in self._names.get(text, ()) if other != name]
         if not self._names[text]:
             del self._names[text]
 

@@ -28,14 +28,14 @@ def devices_of(definition: Guest) -> dict[str, str | int]:
     root, card = definition.root, card_of(definition)
     mac = str(root.xpath("string(devices/interface[1]/mac/@address)"))
     is_uefi = root.xpath("os[@firmware='efi' or loader/@type='pflash']")
-    return {
-        "firmware": "uefi" if is_uefi else "bios",
-        **(
-            {"sector_size": 4096} if root.xpath(f"{DISK}/blockio[@logical_block_size=4096]") else {}
-        ),
-        **({"card": card} if re.match(CARD, card) else {}),
-        **({"mac": mac} if re.match(MAC, mac) else {}),
-    }
+    devices: dict[str, str | int] = {"firmware": "uefi" if is_uefi else "bios"}
+    if root.xpath(f"{DISK}/blockio[@logical_block_size=4096]"):
+        devices["sector_size"] = 4096
+    if re.match(CARD, card):
+        devices["card"] = card
+    if re.match(MAC, mac):
+        devices["mac"] = mac
+    return devices
 
 
 def card_of(definition: Guest) -> str:
@@ -57,11 +57,13 @@ def label_of(name: str, resource: str) -> str:
     return name if name == resource else f"{name} ({resource})"
 
 
-def split(file: Path) -> tuple[dict[str, Any], Entries]:
+def split_off_own_vms(file: Path) -> tuple[dict[str, Any], Entries]:
     """Return a twin's plan as it was before the user added an image, and what was added."""
     with suppress(InputError, AttributeError, KeyError, TypeError):  # it is missing, or no twin's
         plan, entries = content(file, Plan), {}
-        for name, guest in (one for one in plan["guests"].items() if "image" in one[1]):
+        for name, guest in plan["guests"].items():
+            if "image" not in guest:
+                continue
             entries[name] = {key: guest.pop(key) for key in KEYS if key in guest}
             real_mib = plan["twin"].get("vm_mib", {}).get(name, GUEST_MIB)
             if guest["memory_mib"] != real_mib:
@@ -71,7 +73,7 @@ def split(file: Path) -> tuple[dict[str, Any], Entries]:
 
 
 def entries_of(plan: Path | None) -> Entries:
-    """Return the entries of a twin, for the use in another folder."""
-    entries = split(plan_file(plan))[1] if plan else {}
+    """Return the user's own VMs in the twin `plan`, with paths that hold in any folder."""
+    entries = split_off_own_vms(plan_file(plan))[1] if plan else {}
     located = with_files({"guests": deepcopy(entries)}, plan_file(plan or Path()))["guests"]
     return {name: {key: located[name][key] for key in keys} for name, keys in entries.items()}

@@ -9,7 +9,7 @@ from quorate.site.topology.topology import topology_of
 from quorate.site.twin.workloads import Workload
 
 
-def unsettled(twin: Site, workloads: Sequence[Workload]) -> Iterator[str]:
+def reasons_not_to_settle(twin: Site, workloads: Sequence[Workload]) -> Iterator[str]:
     """Yield why a workload would not serve after a boot."""
     state = present(twin)
     for workload in workloads:
@@ -28,7 +28,7 @@ def unsettled(twin: Site, workloads: Sequence[Workload]) -> Iterator[str]:
 def placement_of(twin: Site, workloads: Sequence[Workload]) -> dict[str, Any]:
     """Return, as keys of a plan, where each workload starts and where it may run."""
     running = present(twin).running
-    guests = topology_of(twin, {w.id: w.name for w in workloads}).guests.values()
+    guests = topology_of(twin, {vm.id: vm.name for vm in workloads}).guests.values()
     nodes = {guest.resource: [*guest.nodes] for guest in guests}
-    placed = {w.name: {"prefers": running[w.id][0], "nodes": nodes[w.id]} for w in workloads}
+    placed = {vm.name: {"prefers": running[vm.id][0], "nodes": nodes[vm.id]} for vm in workloads}
     return {"guests": placed}

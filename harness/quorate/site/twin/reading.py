@@ -13,4 +13,5 @@ KINDS |= {WRAPPER: "wrapper"}
 
 def read_back(files: Mapping[str, str]) -> Site:
     """Return the site that files of a twin describe."""
-    return Site(Files("the twin", [Source(n, KINDS[n], text) for n, text in files.items()]))
+    sources = [Source(name, KINDS[name], text) for name, text in files.items()]
+    return Site(Files("the twin", sources))

@@ -20,9 +20,12 @@ class Refused(Exception):
     """There is no twin of a site. The message has the reason and the way out."""
 
 
-def reasons(site: Site) -> Iterator[str]:
+def reasons_to_refuse(site: Site) -> Iterator[str]:
     """Yield why a site has no twin, the most basic reason first."""
-    yield from (f"the lab has no {what}; {INSTEAD}" for what in (*_storage(site), *_others(site)))
+    yield from (
+        f"the lab has no {what}; {INSTEAD}"
+        for what in (*_unsupported_storage(site), *_unsupported_resources(site))
+    )
     yield from site.files.damaged
     yield from (f"{at}: {text}; `quorate check` says more" for at, text in site.unread)
     yield from pasted_text.left_out(site)
@@ -30,8 +33,10 @@ def reasons(site: Site) -> Iterator[str]:
         yield f"the files have no resource of Pacemaker; {WHOLE}"
     if site.cib.find("/attributes"):
         yield "the CIB is older than Pacemaker 1.0; type `cibadmin --upgrade`, and save it again"
-    yield from _of_nodes(site)
-    for name in (name for one in site.cib.find("constraints/*") for name in references(one)):
+    yield from _problems_of_nodes(site)
+    for name in (
+        name for constraint in site.cib.find("constraints/*") for name in references(constraint)
+    ):
         if name not in site.cib.by_id:
             yield f"a constraint names {name}, which the files lack; {WHOLE}"
     is_stated = site.options["stonith-enabled"].on or site.options["dc-version"]
@@ -40,31 +45,34 @@ def reasons(site: Site) -> Iterator[str]:
         yield "STONITH is on without a device, so Pacemaker starts nothing; add a fence device"
 
 
-def _storage(site: Site) -> Iterator[str]:
+def _unsupported_storage(site: Site) -> Iterator[str]:
+    """Yield each use of distributed storage, as `Ceph, which has the disk of mail`."""
     for guest in site.definitions:
         for disk in guest.root.iterfind("devices/disk/source"):
             if disk.get("protocol") == "rbd" or disk.get("dev", "").startswith("/dev/rbd"):
                 yield f"Ceph, which has the disk of {guest.name}"
             elif disk.get("protocol") in ("gluster", "sheepdog"):
                 yield f"distributed storage, which has the disk of {guest.name}"
-    for one in site.cib.of_type("Filesystem"):
-        if one.params["fstype"].is_(*SHARED):
-            yield f"distributed storage ({one.id} is {one.params['fstype'].text})"
+    for mount in site.cib.of_type("Filesystem"):
+        if mount.params["fstype"].is_(*SHARED):
+            yield f"distributed storage ({mount.id} is {mount.params['fstype'].text})"
 
 
-def _others(site: Site) -> Iterator[str]:
-    for one in site.resources:
-        if one.type == "rbd" or ":ceph:" in one.agent:
-            yield f"Ceph ({one.id})"
-        if one.type == "remote" or one.meta["remote-node"]:
-            yield f"Pacemaker Remote ({one.id})"
-    yield from (f"containers ({one.get('id')})" for one in site.cib.find("resources/bundle"))
+def _unsupported_resources(site: Site) -> Iterator[str]:
+    """Yield each resource of a kind that the lab lacks, as `Pacemaker Remote (mail)`."""
+    for resource in site.resources:
+        if resource.type == "rbd" or ":ceph:" in resource.agent:
+            yield f"Ceph ({resource.id})"
+        if resource.type == "remote" or resource.meta["remote-node"]:
+            yield f"Pacemaker Remote ({resource.id})"
+    yield from (f"containers ({bundle.get('id')})" for bundle in site.cib.find("resources/bundle"))
     for _, drbd in site.managed:
         if drbd.section.all("stacked-on-top-of", "floating"):
             yield f"stacked or floating DRBD ({drbd.name})"
 
 
-def _of_nodes(site: Site) -> Iterator[str]:
+def _problems_of_nodes(site: Site) -> Iterator[str]:
+    """Yield why the lab cannot have the nodes of `site`: their number, or their names."""
     if len(site.nodes) < 2:
         yield f"the files name fewer than two nodes; {WHOLE}"
     if len(site.nodes) > 3:

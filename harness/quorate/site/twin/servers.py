@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from quorate.plan.plan import Plan
 from quorate.plan.twin import SERVERS, Page
-from quorate.site.twin.agents import Agent, of_storage, with_own_params
+from quorate.site.twin.agents import Agent, agents_of_storage, with_own_params
 from quorate.site.twin.notes import Notes
 from quorate.site.twin.services import Service, kind_of
 from quorate.site.twin.workloads import Workload
@@ -38,10 +38,10 @@ def agents_of(
     else:
         notes.replaced.add("An address is added, so that clients reach the service", name)
         yield workload.added, (ADDRESS, params)
-    yield from of_storage(workload, plan, notes)
+    yield from agents_of_storage(workload, plan, notes)
     for server, agent in (
-        (service.web, _web_server(name, page.server, ip)),
-        (workload.database, _database(workload)),
+        (service.web, _web_server_agent(name, page.server, ip)),
+        (workload.database, _database_agent(workload)),
     ):
         if server:
             notes.replaced.add("Real servers with the lab's configuration and data", server.id)
@@ -56,8 +56,8 @@ def agents_of(
         notes.left_out.add("Writes, since the cluster moves no storage with the service", name)
 
 
-def _web_server(name: str, server: str, ip: str) -> Agent:
-    """Each depth of the agent's monitor reads the page."""
+def _web_server_agent(name: str, server: str, ip: str) -> Agent:
+    """Return the agent of Apache or nginx. Each depth of its monitor reads the lab's page."""
     url, params = f"http://{Page.local(ip)}/", {"configfile": f"{SERVERS}/{name}/{server}.conf"}
     if server == "apache":
         params |= {"httpd": "/usr/sbin/apache2", "envfiles": f"{SERVERS}/envvars"}
@@ -69,7 +69,8 @@ def _web_server(name: str, server: str, ip: str) -> Agent:
     return f"ocf:heartbeat:{server}", params
 
 
-def _database(workload: Workload) -> Agent:
+def _database_agent(workload: Workload) -> Agent:
+    """Return PostgreSQL's agent with the lab's paths for `workload`."""
     return "ocf:heartbeat:pgsql", {
         "pgctl": f"{SERVERS}/postgresql.bin/pg_ctl",
         "psql": f"{SERVERS}/postgresql.bin/psql",

@@ -37,34 +37,47 @@ class Service:
 
 
 def kind_of(resource: Resource) -> str:
-    """Return one of the `KINDS`, or ""."""
+    """Return what the lab can run for `resource`, as `address` or `nginx`; or ""."""
     return KINDS.get(resource.type.removesuffix(".service").partition("@")[0], "")
 
 
 def services_of(site: Site) -> Iterator[Service]:
-    """Yield those with an address, a server or storage; if there are none, all others."""
-    sets = _with_stray_address(_colocated(site))
-    known = [m for m in sets if any(kind_of(r) or stack_of(site, r) for r in m)]
-    free = [r for r in site.resources if kind_of(r) in WEB and not r.is_promotable]
+    """Yield the services with an address, a server or storage; if there are none, all others."""
+    sets = _with_stray_address(_colocated_sets(site))
+    known = [members for members in sets if _has_known_member(site, members)]
+    web_servers = [resource for resource in site.resources if kind_of(resource) in WEB]
+    unclaimed = [server for server in web_servers if not server.is_promotable]
+    leaders_of = site.constraints.requirements.leaders
     for members in known or sets:
-        members.sort(key=lambda member: len(site.constraints.requirements.leaders(member.id)))
-        needed = {end.id for r in members for end in site.constraints.requirements.leaders(r.id)}
-        web = next((r for r in free if r in members or (r.is_clone and r.id in needed)), None)
-        free = [server for server in free if server is not web]
+        members.sort(key=lambda member: len(leaders_of(member.id)))
+        needed = {leader.id for member in members for leader in leaders_of(member.id)}
+        needed_clones = [server for server in unclaimed if server.is_clone and server.id in needed]
+        web = next((server for server in unclaimed if server in (*members, *needed_clones)), None)
+        unclaimed = [server for server in unclaimed if server is not web]
         yield Service(members, web)
+
+
+def _has_known_member(site: Site, members: list[Resource]) -> bool:
+    """Return whether one of `members` is an address or a server, or uses storage."""
+    return any(kind_of(member) or stack_of(site, member) for member in members)
 
 
 def stack_of(site: Site, resource: Resource) -> list[Resource]:
     """Return the storage that a resource is or uses, from the top down."""
     return [
-        r
-        for r in (resource, *storage_layers.below(site, resource))
-        if r.type in storage_layers.HEIGHT
+        layer
+        for layer in (resource, *storage_layers.below(site, resource))
+        if layer.type in storage_layers.HEIGHT
     ]
 
 
-def _colocated(site: Site) -> list[list[Resource]]:
-    left = {r.id: r for r in site.resources if not (r.is_clone or r.is_fence_device)}
+def _colocated_sets(site: Site) -> list[list[Resource]]:
+    """Return the primitives that must run together, without clones and fence devices."""
+    left = {
+        resource.id: resource
+        for resource in site.resources
+        if not (resource.is_clone or resource.is_fence_device)
+    }
     sets = []
     while left:
         first = next(iter(left))
@@ -74,10 +87,15 @@ def _colocated(site: Site) -> list[list[Resource]]:
 
 
 def _with_stray_address(sets: list[list[Resource]]) -> list[list[Resource]]:
-    """A lone address belongs to the one server without any, though no colocation says so."""
+    """Return `sets` with a lone address joined to the one server that has no address."""
     kinds = [(members, {*map(kind_of, members)}) for members in sets]
-    addresses = [members for members, has in kinds if has == {"address"}]
-    servers = [members for members, has in kinds if any(has) and "address" not in has]
+    addresses = [members for members, its_kinds in kinds if its_kinds == {"address"}]
+    servers = [
+        members for members, its_kinds in kinds if any(its_kinds) and "address" not in its_kinds
+    ]
     if len(addresses) != 1 or len(servers) != 1:
         return sets
-    return [addresses[0] + servers[0], *(m for m in sets if m not in (*addresses, *servers))]
+    return [
+        addresses[0] + servers[0],
+        *(members for members in sets if members not in (*addresses, *servers)),
+    ]

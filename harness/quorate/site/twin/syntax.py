@@ -22,21 +22,21 @@ ROLES = {"Master": "Promoted", "Slave": "Unpromoted"}
 IGNORED = (FROM_FILE, "description", "rsc-instance", "with-rsc-instance")
 
 
-def uniform(site: Site) -> Element:
+def uniform_cib(site: Site) -> Element:
     """Return the site's configuration in one schema, without references and templates."""
     root = etree.Element("cib", HEAD)
     root.set("have-quorum", "1")  # else crm_verify warns of each node
     root.append(configuration := deepcopy(site.cib.root.findall("configuration")[0]))
     etree.SubElement(root, "status")
-    _resolve(site, configuration)
+    _resolve_references(site, configuration)
     modernize(site, root)
     child(configuration, "constraints")
     for template in configuration.findall("resources/template"):
-        _expand(template, configuration)
+        _expand_template(template, configuration)
     etree.strip_attributes(root, *IGNORED)
     etree.strip_elements(root, "lifetime", "description")
-    for one in configuration.findall(".//*"):
-        _respell(one)
+    for element in configuration.findall(".//*"):
+        _respell_element(element)
     for node in configuration.iterfind("nodes/node[@type='member']"):
         del node.attrib["type"]
     return root
@@ -44,23 +44,28 @@ def uniform(site: Site) -> Element:
 
 def text_of(root: Element) -> str:
     """Return a CIB as a file: without empty sets, and with an id of its own for each element."""
-    for one in [*root.iter(*SETS)]:
-        if one.find("nvpair") is None:
-            remove(one)
-    for one in [*root.iter("operations", "tags", "fencing-topology")]:
-        if not len(one):
-            remove(one)
-    named = [one for one in root.iterfind(".//*[@id]") if one.tag not in REFERENCES]
-    taken: set[str | None] = set()
-    for one in sorted(named, key=lambda one: one.tag not in ("primitive", "group", "clone", "tag")):
-        if (name := one.get("id")) in taken:
-            one.set(
-                "id", next(new for n in count(len(taken)) if (new := f"{name}-{n}") not in taken)
-            )
-        taken.add(one.get("id"))
-    for one in root.iter():
-        one.text = one.tail = None
+    for element in [*root.iter(*SETS)]:
+        if element.find("nvpair") is None:
+            remove(element)
+    for element in [*root.iter("operations", "tags", "fencing-topology")]:
+        if not len(element):
+            remove(element)
+    _make_ids_unique(root)
+    for element in root.iter():
+        element.text = element.tail = None
     return etree.tostring(root, pretty_print=True, encoding="unicode")
+
+
+def _make_ids_unique(root: Element) -> None:
+    """Give a number to each id that is taken. Resources and tags keep theirs."""
+    with_id = [element for element in root.iterfind(".//*[@id]") if element.tag not in REFERENCES]
+    with_id.sort(key=lambda element: element.tag not in ("primitive", "group", "clone", "tag"))
+    taken: set[str | None] = set()
+    for element in with_id:
+        if (name := element.get("id")) in taken:
+            numbered = (f"{name}-{number}" for number in count(len(taken)))
+            element.set("id", next(new_id for new_id in numbered if new_id not in taken))
+        taken.add(element.get("id"))
 
 
 def remove(element: Element) -> None:
@@ -77,53 +82,59 @@ def set_agent(primitive: Element, agent: str, params: Mapping[str, str]) -> None
     add_set(primitive, "instance_attributes", dict(params))
 
 
-def _resolve(site: Site, configuration: Element) -> None:
-    """Copy what is referred to, since it may belong to a resource that loses its parameters."""
+def _resolve_references(site: Site, configuration: Element) -> None:
+    """Replace each `id-ref` by a copy, since the original may be a parameter, and so be removed."""
     for _ in ("sets", "their pairs and rules", "nested rules"):
-        for one in configuration.findall(".//*[@id-ref]"):
-            copy = deepcopy(site.cib.resolved(one))
-            copy.tag = one.tag
-            if name := one.get("name"):
+        for reference in configuration.findall(".//*[@id-ref]"):
+            copy = deepcopy(site.cib.resolved(reference))
+            copy.tag = reference.tag
+            if name := reference.get("name"):
                 copy.set("name", name)
-            next(one.iterancestors()).replace(one, copy)
+            next(reference.iterancestors()).replace(reference, copy)
 
 
-def _expand(template: Element, configuration: Element) -> None:
+def _expand_template(template: Element, configuration: Element) -> None:
     """Copy a template into its primitives. A tag takes its place in constraints."""
     remove(template)
     tag = etree.Element("tag", id=template.get("id", ""))
-    for one in configuration.findall(".//primitive[@template]"):
-        if one.get("template") == template.get("id"):
-            del one.attrib["template"]
-            etree.SubElement(tag, "obj_ref", id=one.get("id", ""))
-            own = {(op.get("name"), op.get("role")) for op in one.iter("op")}
-            more = [op for op in template.iter("op") if (op.get("name"), op.get("role")) not in own]
-            child(one, "operations").extend(map(deepcopy, more))
-            one.extend(deepcopy(part) for part in template if part.tag in SETS)
+    for primitive in configuration.findall(".//primitive[@template]"):
+        if primitive.get("template") == template.get("id"):
+            del primitive.attrib["template"]
+            etree.SubElement(tag, "obj_ref", id=primitive.get("id", ""))
+            stated = {(op.get("name"), op.get("role")) for op in primitive.iter("op")}
+            inherited = [
+                op for op in template.iter("op") if (op.get("name"), op.get("role")) not in stated
+            ]
+            child(primitive, "operations").extend(map(deepcopy, inherited))
+            primitive.extend(deepcopy(part) for part in template if part.tag in SETS)
     if len(tag):
         child(configuration, "tags").append(tag)
 
 
-def _respell(one: Element) -> None:
+def _respell_element(element: Element) -> None:
+    """Write the roles, kinds and values of `element` as today's schema wants them."""
     for key in ("role", "rsc-role", "with-rsc-role", "kind"):
-        if word := one.get(key, "").capitalize():
-            one.set(key, ROLES.get(word, word))
-    if one.tag == "op":
-        _respell_operation(one)
-    elif one.tag == "rsc_order" and one.get("score"):
-        one.set("kind", one.get("kind", "Mandatory" if score(one.get("score")) else "Optional"))
-        del one.attrib["score"]
-    elif one.tag == "nvpair" and one.get("name") in OLD_DEFAULTS:
-        remove(one)
-    elif one.get("value") == "poweroff":
-        one.set("value", "off")
+        if word := element.get(key, "").capitalize():
+            element.set(key, ROLES.get(word, word))
+    if element.tag == "op":
+        _respell_operation(element)
+    elif element.tag == "rsc_order" and element.get("score"):
+        element.set(
+            "kind", element.get("kind", "Mandatory" if score(element.get("score")) else "Optional")
+        )
+        del element.attrib["score"]
+    elif element.tag == "nvpair" and element.get("name") in OLD_DEFAULTS:
+        remove(element)
+    elif element.get("value") == "poweroff":
+        element.set("value", "off")
 
 
-def _respell_operation(one: Element) -> None:
-    one.set("interval", one.get("interval", "0"))
-    if (needed := one.get("requires")) and one.get("name") in ("start", "promote"):
-        set_value(next(one.iterancestors("primitive")), "meta_attributes", "requires", needed)
-    etree.strip_attributes(one, "requires")
-    for settings in one.iterfind("instance_attributes"):
+def _respell_operation(op: Element) -> None:
+    """Give `op` an interval, and move its `requires` and its settings to today's places."""
+    op.set("interval", op.get("interval", "0"))
+    if (needed := op.get("requires")) and op.get("name") in ("start", "promote"):
+        set_value(next(op.iterancestors("primitive")), "meta_attributes", "requires", needed)
+    etree.strip_attributes(op, "requires")
+    for settings in op.iterfind("instance_attributes"):
         if settings.find("nvpair[@name='OCF_CHECK_LEVEL']") is None:
             settings.tag = "meta_attributes"

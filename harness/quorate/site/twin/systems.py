@@ -8,7 +8,7 @@ from quorate.site.node_settings import SETTINGS, USUAL_SLICE_MS
 from quorate.site.site import Site
 from quorate.site.twin.drbd import has_stock_handler
 from quorate.site.twin.notes import Notes
-from quorate.site.twin.versions import collected
+from quorate.site.twin.versions import collected_packages
 
 PACEMAKER = {"bookworm": "2.1.5", "trixie": "3.0.0"}
 FOLLOWED = (*(setting.rule for setting in SETTINGS.values()), "fencing-confirmed-late")
@@ -16,12 +16,14 @@ FOLLOWED = (*(setting.rule for setting in SETTINGS.values()), "fencing-confirmed
 
 
 def release_of(site: Site, notes: Notes) -> str:
-    """DRBD's own handler works only before Pacemaker 2.1.7. A site with both gets both.
+    """Return the twin's release of Debian: `bookworm` if `site` needs its Pacemaker, or `trixie`.
+
+    DRBD's own handler works only before Pacemaker 2.1.7. A site with both gets both.
 
     So does one that has the Pacemaker of Debian 12.
     """
     is_stock = any(map(has_stock_handler, replication.links(site)))
-    installed = (own.get("pacemaker", "") for own in collected(site).values())
+    installed = (packages.get("pacemaker", "") for packages in collected_packages(site).values())
     is_old = is_stock and versions.pacemaker(site) < (2, 1, 7)
     is_old |= next(installed, "").startswith(f"{PACEMAKER['bookworm']}-")
     system = "Debian 12 with Pacemaker 2.1" if is_old else "Debian 13 with Pacemaker 3.0"
@@ -37,18 +39,25 @@ def release_of(site: Site, notes: Notes) -> str:
 
 def remedies_of(site: Site, notes: Notes) -> tuple[list[str], dict[str, Any]]:
     """Return the components for the nodes' own settings, and their keys. The worst node counts."""
-    own = node_settings.settings_of(site)
-    weight, score, ttl_ms = own["CPUWeight"], own["OOMScoreAdjust"], min(60_000, own["min_ttl_ms"])
-    delay_s, slice_ms = min(600, own["start delay"]), own["sched_rr_timeslice_ms"] or USUAL_SLICE_MS
+    settings = node_settings.settings_of(site)
+    weight, score, ttl_ms = (
+        settings["CPUWeight"],
+        settings["OOMScoreAdjust"],
+        min(60_000, settings["min_ttl_ms"]),
+    )
+    delay_s, slice_ms = (
+        min(600, settings["start delay"]),
+        settings["sched_rr_timeslice_ms"] or USUAL_SLICE_MS,
+    )
     components: list[str] = []
     keys: dict[str, Any] = {"twin": {"start_delay_s": delay_s, "time_slice_ms": slice_ms}}
     if unknown := [
-        name for name, one in SETTINGS.items() if one.rule in node_settings.unknown(site)
+        name for name, setting in SETTINGS.items() if setting.rule in node_settings.unknown(site)
     ]:
         notes.replaced.add("Without `quorate collect`, Debian's default is assumed for", *unknown)
-    if own["tcp_mtu_probing"]:
-        notes.own.add("The nodes", f"tcp_mtu_probing {own['tcp_mtu_probing']}")
-        keys["twin"]["tcp_mtu_probing"] = min(2, own["tcp_mtu_probing"])
+    if settings["tcp_mtu_probing"]:
+        notes.own.add("The nodes", f"tcp_mtu_probing {settings['tcp_mtu_probing']}")
+        keys["twin"]["tcp_mtu_probing"] = min(2, settings["tcp_mtu_probing"])
     if weight:
         notes.own.add("The nodes", f"CPUWeight={weight}")
         components.append("processor")

@@ -21,18 +21,23 @@ SUSE = re.compile(r"(open)?suse\.(com|org)/")
 """These three are in the id that virt-install writes for a system."""
 
 
-def unmatched(site: Site, vm: Workload) -> list[str]:
-    """Return a sentence for each difference, with what to do about it."""
+def differences_of_image(site: Site, vm: Workload) -> list[str]:
+    """Return a sentence for each thing that a copy of the image of `vm` would miss in the lab."""
     if not (vm.owner.is_guest and (definition := site.definition_of(vm.owner))):
         return []
-    found = [*_of_disk(vm, definition), *_of_cards(definition), *_of_boot(definition)]
-    return [*dict.fromkeys([*found, *_of_parts(site, vm)])]
+    sentences = [
+        *_disk_differences(vm, definition),
+        *_card_differences(definition),
+        *_boot_differences(definition),
+    ]
+    return [*dict.fromkeys([*sentences, *_missing_parts(site, vm)])]
 
 
-def _of_disk(vm: Workload, definition: Guest) -> Iterator[str]:
+def _disk_differences(vm: Workload, definition: Guest) -> Iterator[str]:
+    """Yield how the first disk of `vm` would differ in the lab."""
     if not vm.replica or vm.disk.folder or vm.disk.group:
         yield "Its disk is no DRBD volume of its own, so add its image to the reference plan"
-    name, bus = (_text(definition, f"{DISK}/target/@{key}") for key in ("dev", "bus"))
+    name, bus = (_value_at(definition, f"{DISK}/target/@{key}") for key in ("dev", "bus"))
     if (bus := bus or BUSES.get(name[:2], "virtio")) != "virtio":
         disk = f"Its {quotable(bus)} disk {quotable(name)} becomes the virtio disk vda"
         yield f"{disk}; it must boot with that driver, and mount by UUID"
@@ -40,8 +45,9 @@ def _of_disk(vm: Workload, definition: Guest) -> Iterator[str]:
         yield f"Its sectors of {size} bytes need UEFI, and a lab with KVM"
 
 
-def _of_cards(definition: Guest) -> Iterator[str]:
-    model = _text(definition, "devices/interface[1]/model/@type")
+def _card_differences(definition: Guest) -> Iterator[str]:
+    """Yield how the network cards of a VM would differ in the lab."""
+    model = _value_at(definition, "devices/interface[1]/model/@type")
     if model and not model.startswith("virtio"):
         card = f"Its {quotable(model)} card becomes a virtio card"
         yield f"{card}; it needs that driver, and DHCP or its address on that card"
@@ -51,9 +57,10 @@ def _of_cards(definition: Guest) -> Iterator[str]:
         yield "It gets only its first card; write `card` and `mac` if clients use another"
 
 
-def _of_boot(definition: Guest) -> Iterator[str]:
-    system = _text(definition, "metadata//*[local-name()='os']/@id")
-    if (arch := _text(definition, "os/type/@arch")) not in ("", "x86_64", "i686"):
+def _boot_differences(definition: Guest) -> Iterator[str]:
+    """Yield what may keep the system of a VM from booting in the lab."""
+    system = _value_at(definition, "metadata//*[local-name()='os']/@id")
+    if (arch := _value_at(definition, "os/type/@arch")) not in ("", "x86_64", "i686"):
         yield f"It is made for {quotable(arch)}, and the lab runs only x86-64"
     if definition.root.xpath("os/kernel"):
         yield "Its kernel is a file of its node; install a kernel and GRUB in the VM"
@@ -72,15 +79,19 @@ def _of_boot(definition: Guest) -> Iterator[str]:
         yield "Its system needs x86-64-v2, and so a lab with KVM, or with QEMU 8 or later"
 
 
-def _of_parts(site: Site, vm: Workload) -> Iterator[str]:
-    first = storage_layers.device_of(site, vm.owner)
-    for part in (part for part in vm_parts.of(site, vm.owner) if part.need.name != first):
+def _missing_parts(site: Site, vm: Workload) -> Iterator[str]:
+    """Yield the further disks and the devices that `vm` would lack in the lab."""
+    first_disk = storage_layers.device_of(site, vm.owner)
+    for part in vm_parts.of(site, vm.owner):
         need = part.need
+        if need.name == first_disk:
+            continue
         if need.kind == "data" or (need.kind == "file" and need.noun in ("disk", "folder")):
             yield f"It lacks {part.label}; it must start without, as with `nofail` in /etc/fstab"
         elif need.kind == "device" and need.noun not in ("listen address", "<tpm> at"):
             yield f"It lacks {part.label}"
 
 
-def _text(definition: Guest, path: str) -> str:
+def _value_at(definition: Guest, path: str) -> str:
+    """Return the text at the XPath `path` of `definition`, or ""."""
     return str(definition.root.xpath(f"string({path})"))

@@ -9,31 +9,35 @@ PACKAGE = r"([a-z0-9][a-z0-9+.-]+) (\d[\w.+:~-]*)$"
 DEBIAN_KERNEL = r"running (\d[\w.+-]*-amd64)$"
 
 
-def collected(site: Site) -> dict[str, dict[str, str]]:
+def collected_packages(site: Site) -> dict[str, dict[str, str]]:
     """Return the packages of each data node that was asked. A kernel's name has its version."""
     asked = (node for node in data_nodes(site) if node in site.running)
-    return {node: found for node in asked if (found := _packages(site.running[node]))}
+    return {node: packages for node in asked if (packages := _packages_of_node(site.running[node]))}
 
 
-def _packages(own: Running) -> dict[str, str]:
-    kernels = {f"linux-image-{line[1]}": "*" for _, line in own.lines("kernels", DEBIAN_KERNEL)}
-    return kernels | {line[1]: line[2] for _, line in own.lines("packages", PACKAGE)}
+def _packages_of_node(node: Running) -> dict[str, str]:
+    """Return the version of each package of `node`. That of its running kernel is `*`."""
+    kernels = {f"linux-image-{line[1]}": "*" for _, line in node.lines("kernels", DEBIAN_KERNEL)}
+    return kernels | {line[1]: line[2] for _, line in node.lines("packages", PACKAGE)}
 
 
 def versions_of(site: Site, notes: Notes) -> dict[str, str]:
     """Return the versions of the first data node. All nodes of a lab have one image."""
-    first, *others = collected(site).items() or [("", {})]
+    first, *others = collected_packages(site).items() or [("", {})]
     node, versions = first
     kernels = [name for name in versions if name.startswith("linux-image-")]
     if not kernels:
-        each = (own.lines("kernels", r"running (\S+)") for own in site.running.values())
-        yours = [f"yours is {line[1]}" for lines in each for _, line in lines]
+        yours = []
+        for running in site.running.values():
+            yours += [
+                f"yours is {line[1]}" for _, line in running.lines("kernels", r"running (\S+)")
+            ]
         notes.replaced.add("Debian's newest cloud kernel", *yours)
     if versions:
         listed = (f"{name} {version}".removesuffix(" *") for name, version in versions.items())
         notes.own.add("These versions, if Debian has them; a run names the others", *listed)
-    for other, own in others:
-        for name in (name for name in own if own[name] != versions.get(name)):
-            differs = f"{name} {own[name]}".removesuffix(" *")
+    for other, packages in others:
+        for name in (name for name in packages if packages[name] != versions.get(name)):
+            differs = f"{name} {packages[name]}".removesuffix(" *")
             notes.left_out.add(f"Other versions than on {node}", f"{differs} on {other}")
     return versions

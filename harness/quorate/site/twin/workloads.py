@@ -12,7 +12,7 @@ from quorate.site.site import Site
 from quorate.site.topology.topology import domain_of, volume_of
 from quorate.site.twin import cluster_fs
 from quorate.site.twin.disks import disk_of
-from quorate.site.twin.names import distinct, for_lvm, unused
+from quorate.site.twin.names import distinct_name, unused_name, volume_name
 from quorate.site.twin.refusals import INSTEAD, WHOLE
 from quorate.site.twin.services import Service, services_of, stack_of
 
@@ -36,7 +36,7 @@ class Workload:
 
     @property
     def id(self) -> str:
-        """Its id in Pacemaker."""
+        """The workload's id in Pacemaker."""
         return self.owner.id if self.owner.is_guest or self.service else self.name
 
     @property
@@ -48,53 +48,59 @@ class Workload:
 
     @property
     def replica(self) -> Resource | None:
-        """Its DRBD resource."""
+        """The DRBD resource below the workload."""
         return next((layer for layer in self.storage if layer.type == "drbd"), None)
 
     @property
     def database(self) -> Resource | None:
-        """Its PostgreSQL, if that has a file system for its data."""
+        """The service's PostgreSQL, if that has a file system for its data."""
         return self.service.first("pgsql") if self.service and self.storage else None
 
     @property
     def volume(self) -> str:
-        """The name of its volume, or ""."""
+        """The name of the workload's volume, or ""."""
         if self.replica:
-            return for_lvm(volume_of(self.replica))
+            return volume_name(volume_of(self.replica))
         if self.disk.is_clustered:
-            return for_lvm(distinct(self.storage[0].id))
-        return "" if self.service and not self.storage else for_lvm(self.name)
+            return volume_name(distinct_name(self.storage[0].id))
+        return "" if self.service and not self.storage else volume_name(self.name)
 
 
-def candidates(site: Site) -> tuple[list[Workload], dict[str, str]]:
+def bootable_workloads(site: Site) -> tuple[list[Workload], dict[str, str]]:
     """Return the workloads that the lab can run, and by the id of each other one the reason."""
-    found: list[Workload] = []
-    others = {}
-    for owner, storage, service in _found(site):
-        taken = {*site.nodes, *(name for w in found for name in (w.name, w.domain))}
-        name, domain = (unused(service.top, taken), "") if service else _names(site, owner, taken)
+    bootable: list[Workload] = []
+    why_unbootable = {}
+    for owner, storage, service in _owners_with_storage(site):
+        taken = {*site.nodes, *(name for other in bootable for name in (other.name, other.domain))}
+        name, domain = (
+            (unused_name(service.top, taken), "") if service else _names_of_vm(site, owner, taken)
+        )
         disk = disk_of(site, owner, storage, name)
         workload = Workload(name, domain, owner, storage, disk, service)
-        if why := next(_obstacles(site, workload, found), ""):
-            others[owner.id] = why
+        if why := next(_obstacles(site, workload, bootable), ""):
+            why_unbootable[owner.id] = why
         else:
-            found.append(workload)
-    return found, others
+            bootable.append(workload)
+    return bootable, why_unbootable
 
 
-def _found(site: Site) -> Iterator[tuple[Resource, list[Resource], Service | None]]:
-    """Yield each owner with its storage. Only a VM can write to DRBD without a file system."""
+def _owners_with_storage(site: Site) -> Iterator[tuple[Resource, list[Resource], Service | None]]:
+    """Yield each VM of `site` with its storage, or without VMs each service and shared mount."""
     if site.guests:
         yield from ((guest, _real_layers(site, guest), None) for guest in site.guests)
         return
-    services = [*_services(site)]
+    services = [*_services_with_storage(site)]
     yield from services
     for mount in filter(cluster_fs.type_of, site.resources):
         if not any(mount in storage for _, storage, _ in services):
             yield mount, _real_layers(site, mount), None
 
 
-def _services(site: Site) -> Iterator[tuple[Resource, list[Resource], Service | None]]:
+def _services_with_storage(site: Site) -> Iterator[tuple[Resource, list[Resource], Service | None]]:
+    """Yield the last resource of each service, its storage, and the service.
+
+    Only a VM can write to DRBD without a file system. Such a service is None, and gets a VM.
+    """
     for service in services_of(site):
         stacks = [stack for member in service.members if (stack := _real_layers(site, member))]
         mounts = [member for member in service.members if member.type == "Filesystem"]
@@ -113,15 +119,16 @@ def _real_layers(site: Site, resource: Resource) -> list[Resource]:
     return stack if stack and stack[-1].type == "drbd" else [*filter(cluster_fs.type_of, stack[:1])]
 
 
-def _names(site: Site, owner: Resource, taken: set[str]) -> tuple[str, str]:
+def _names_of_vm(site: Site, owner: Resource, taken: set[str]) -> tuple[str, str]:
     """Return a VM's name in the plan and in libvirt."""
     domain = domain_of(site, owner) if owner.is_guest else f"with-{owner.id}"
-    name = unused(domain, taken if owner.is_guest else {*taken, *site.cib.by_id})
+    name = unused_name(domain, taken if owner.is_guest else {*taken, *site.cib.by_id})
     is_plain = re.fullmatch(r"\w[\w.-]{0,63}", domain, re.ASCII) and domain not in taken
     return name, domain if is_plain else name
 
 
 def _obstacles(site: Site, workload: Workload, earlier: Sequence[Workload]) -> Iterator[str]:
+    """Yield why the lab cannot run `workload` beside the `earlier` ones."""
     device = storage_layers.device_of(site, [workload.owner, *workload.storage][-1])
     if workload.owner.is_clone and not cluster_fs.type_of(workload.owner):
         yield "it is a clone"
@@ -130,55 +137,61 @@ def _obstacles(site: Site, workload: Workload, earlier: Sequence[Workload]) -> I
     if workload.replica:
         yield from _drbd_obstacles(site, workload, earlier)
     elif workload.volume and (site.replicas or site.drbds or device.startswith("/dev/drbd")):
-        own = [one for one in site.drbds if _is_on(device, one)] or site.drbds
+        drbds = [drbd for drbd in site.drbds if _is_device_of(device, drbd)] or site.drbds
         why = "its disk is on no DRBD resource that Pacemaker promotes"
-        yield _unpromoted(site, own, device) or f"{why}; {_way_out(site)}"
+        yield _why_not_promoted(site, drbds, device) or f"{why}; {_way_out(site)}"
 
 
-def _is_on(device: str, drbd: Drbd) -> bool:
+def _is_device_of(device: str, drbd: Drbd) -> bool:
+    """Return whether the path `device` is a volume of `drbd`."""
     return device in drbd.devices or f"{device}/".startswith(f"/dev/drbd/by-res/{drbd.name}/")
 
 
-def _unpromoted(site: Site, drbds: Sequence[Drbd], device: str) -> str:
+def _why_not_promoted(site: Site, drbds: Sequence[Drbd], device: str) -> str:
     """Return how DRBD becomes primary without Pacemaker, or "". DRBD 9 does so by default."""
     managed = [drbd.name for replica, drbd in site.managed if replica.is_promotable]
-    for drbd in (one for one in drbds if one.name not in managed):
+    for drbd in drbds:
+        if drbd.name in managed:
+            continue
         if drbd["become-primary-on"]:
             return f"DRBD {drbd.name} is promoted at boot (become-primary-on); {INSTEAD}"
         if drbd.word("auto-promote") != "no" and (drbd["auto-promote"] or drbd.is_version_9):
             return f"DRBD {drbd.name} {BY_ITSELF}"
-    has_no_agent = site.cib.whole and not any(one.is_promotable for one in site.replicas)
-    is_open = device.startswith("/dev/drbd") and not any(one["auto-promote"] for one in drbds)
+    has_no_agent = site.cib.whole and not any(replica.is_promotable for replica in site.replicas)
+    is_open = device.startswith("/dev/drbd") and not any(drbd["auto-promote"] for drbd in drbds)
     return f"nothing promotes {device}, unless DRBD {BY_ITSELF}" if has_no_agent and is_open else ""
 
 
 def _way_out(site: Site) -> str:
-    """No further file can help if Pacemaker's whole configuration is known."""
+    """Return what the user can do. No further file helps if the whole CIB is known."""
     return INSTEAD if site.cib.whole else WHOLE
 
 
 def _drbd_obstacles(site: Site, workload: Workload, earlier: Sequence[Workload]) -> Iterator[str]:
+    """Yield why the lab cannot run `workload` on its DRBD resource."""
     replica = workload.storage[-1]
     device = storage_layers.device_of(site, workload.owner) if workload.owner.is_guest else ""
-    if (
-        device
-        and not storage_dependencies.providers(site, device)
-        and not device.startswith("/dev/")
-    ):
+    is_image_file = device and not device.startswith("/dev/")
+    if is_image_file and not storage_dependencies.providers(site, device):
         yield "its image is on no file system that the cluster mounts; move it to one"
     if not replica.is_promotable:
-        own = [*filter(None, [site.drbd_of(replica)])]
+        drbds = [*filter(None, [site.drbd_of(replica)])]
         why = "its DRBD resource is no promotable clone"
-        yield _unpromoted(site, own, "") or f"{why}; {_way_out(site)}"
+        yield _why_not_promoted(site, drbds, "") or f"{why}; {_way_out(site)}"
     if not (replica.meta["notify"].on or replica.params["ignore_missing_notifications"].on):
         yield "DRBD's agent does not start without notify=true; add that to the clone"
     is_cloned = any(layer.is_clone and layer.type == "Filesystem" for layer in workload.storage)
     if is_cloned and not workload.disk.is_clustered:
         yield "its file system is mounted on both nodes; use GFS2 or OCFS2, or no clone"
-    if not all(_can_share(workload.disk, w.disk) for w in earlier if w.volume == workload.volume):
+    if not all(
+        _can_share_volume(workload.disk, other.disk)
+        for other in earlier
+        if other.volume == workload.volume
+    ):
         yield "another VM has the one volume that its DRBD resource has in the lab"
 
 
-def _can_share(disk: Disk, other: Disk) -> bool:
+def _can_share_volume(disk: Disk, other: Disk) -> bool:
+    """Return whether two disks fit on one volume: as two logical volumes, or in one folder."""
     is_apart = disk.group == other.group and disk.logical_volume != other.logical_volume
     return is_apart or (bool(disk.folder) and disk.folder == other.folder)

@@ -73,7 +73,7 @@ def test_twin_and_doctor_name_each_difference_and_no_other(tmp_path, state, vm):
     edits, expected = VMS[vm]
     made, plan = twin_of(tmp_path, *(f"mail.xml | {edit}" for edit in edits))
     notes = [one.detail for one in own_vm.findings(state, plan) if one.what == "image of mail"]
-    for lines in (made.told.get(BEFORE, []), notes):
+    for lines in (made.sentences.get(BEFORE, []), notes):
         assert len(lines) == len(expected), lines
         assert all(words in line for words, line in zip(expected, lines, strict=True)), lines
 

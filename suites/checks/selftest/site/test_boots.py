@@ -12,7 +12,7 @@ from quorate.site.drift.catalogue import drifts
 from quorate.site.remedy import filled
 from quorate.site.rules import boot, lacking, running
 from quorate.site.site import Site
-from quorate.site.twin.versions import collected
+from quorate.site.twin.versions import collected_packages
 
 from suites.checks.selftest.site.booting import BOOTS, Node
 from suites.checks.selftest.site.collected import visits
@@ -100,6 +100,6 @@ def test_the_kernel_is_read_without_drbd(tmp_path):
     node = Node(tmp_path, "DISKS")
     node.program("uname", "#!/bin/sh\necho 6.1.0-30-amd64\n")
     site = node.site(node.answers())
-    assert collected(site) == {"east": {"linux-image-6.1.0-30-amd64": "*"}}
+    assert collected_packages(site) == {"east": {"linux-image-6.1.0-30-amd64": "*"}}
     assert running.drbd_module_missing.hits(site) == []
     assert "kernels.out running_kernel\n" in probes.script(site, "east")

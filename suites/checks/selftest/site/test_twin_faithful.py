@@ -223,7 +223,7 @@ def test_a_vm_on_lvm_gets_a_logical_volume_that_lvm_takes(tmp_path):
 def test_the_manual_shows_what_the_command_prints_and_the_limit_that_it_writes(tmp_path):
     made, _ = twin_of(tmp_path)
     shown = sample("twin")
-    told = {*made.told, *(line for lines in made.told.values() for line in lines)}
+    told = {*made.sentences, *(line for lines in made.sentences.values() for line in lines)}
     assert {line.strip() for line in shown.splitlines() if line} <= told
     limit_s = made.objectives["kvm"]["power_cut"]["hit"]["reads"]["longest_s"]
     assert f"= {limit_s:g} s" in sample("limit-sum")
