@@ -7,7 +7,7 @@ import typer
 from quorate.cli.options import Accept, After, Before, Json, Page, app, listed
 from quorate.cli.output import print_json, write
 from quorate.compare import page as page_of
-from quorate.compare.answer import how_to_accept, open_rows, unused
+from quorate.compare.answer import how_to_accept, idle_acceptances, open_rows
 from quorate.compare.comparison import compare
 from quorate.errors import InputError
 from quorate.risks.risk import Risk
@@ -41,10 +41,10 @@ def compare_runs(
         (row for row in stored if row.test not in tests), risks + given
     )
     if as_json:
-        print_json(page_of.plain(comparison))
+        print_json(page_of.as_json(comparison))
     else:
         page_of.show(comparison)
-        remarks = unused(comparison.rows, given)
+        remarks = idle_acceptances(comparison.rows, given)
         for line in (*open_rows(comparison.rows), *remarks, *how_to_accept(comparison.rows)):
             write(line)
     if page:

@@ -5,7 +5,8 @@ from dataclasses import replace
 from textwrap import shorten
 
 from quorate.compare.comparison import Comparison, Reused
-from quorate.compare.one_test import Outcome, short_name
+from quorate.compare.one_test import short_name
+from quorate.compare.outcome import Outcome
 from quorate.compare.story import Proof
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Verdict
@@ -26,44 +27,52 @@ GRAVEST = ("I5", "I1:", "I2:", "limit.lost", "unended", "I", "expected", "limit.
 """How the names of a test's rows begin, in the order in which they lead its line."""
 
 
-def last_screen(found: Comparison) -> Iterator[str]:
-    """Yield its lines, but for the answer."""
-    rows = found.rows
-    yield from _section("The change", [[text] for text in _parts(rows)])
-    fixed = [[_proved(one)] for one in found.proofs if one.fixed]
+def last_screen(comparison: Comparison) -> Iterator[str]:
+    """Yield the lines that sum up `comparison` on a terminal, without the final answer."""
+    rows = comparison.rows
+    yield from _section("The change", [[text] for text in _parts_of_change(rows)])
+    fixed = [[_proof_line(proof)] for proof in comparison.proofs if proof.fixed]
     yield from _section("Fixes", fixed, 4 * MOST)
     yield from _section("The steps", [[row.text] for row in rows if _has_run_steps(row)])
-    if still := [*dict.fromkeys(one.rule for one in found.proofs if not one.fixed)]:
+    if still := [*dict.fromkeys(proof.rule for proof in comparison.proofs if not proof.fixed)]:
         yield f"Still found by the check, as before: {named(still, MOST)}"
-    yield from _section("When it is applied", [[text] for text in _outages(rows)], len(rows))
-    tested = [[_tested(outcome, found.reused)] for outcome in found.outcomes]
+    yield from _section("When it is applied", [[text] for text in _outage_lines(rows)], len(rows))
+    tested = [[_outcome_line(outcome, comparison.reused)] for outcome in comparison.outcomes]
     yield from _section("Tested", tested, 3 * MOST)
     yield from open_rows(rows)
 
 
-def _proved(proof: Proof) -> str:
+def _proof_line(proof: Proof) -> str:
+    """Return `proof` as `RULE: TEST: RESULT`."""
     return ": ".join(filter(None, (proof.rule, proof.test, proof.result)))
 
 
 def _has_run_steps(row: Row) -> bool:
+    """Return whether `row` says that the written steps ran well on the twin."""
     return row.name == "steps" and row.standing is Standing.NOT_WORSE
 
 
-def _parts(rows: Iterable[Row]) -> list[str]:
+def _parts_of_change(rows: Iterable[Row]) -> list[str]:
+    """Return what the change consists of, one text for each part among `rows`."""
     return [row.event or row.text for row in rows if row.name.startswith("part:")]
 
 
-def _outages(rows: Iterable[Row]) -> list[str]:
-    """Return one line for all resources to which the same happens."""
-    found: dict[str, list[str]] = {}
-    for row in (row for row in rows if row.name.startswith(("restarts:", "moves:", "demoted:"))):
-        found.setdefault(row.event, []).append(row.subject)
-    return [f"{what}: {named(resources, 12)}" for what, resources in found.items()]
+def _outage_lines(rows: Iterable[Row]) -> list[str]:
+    """Return one line for each kind of restart, move or demotion, with its resources."""
+    resources_by_event: dict[str, list[str]] = {}
+    for row in rows:
+        if row.name.startswith(("restarts:", "moves:", "demoted:")):
+            resources_by_event.setdefault(row.event, []).append(row.subject)
+    return [f"{what}: {named(resources, 12)}" for what, resources in resources_by_event.items()]
 
 
 def blaming_the_change(rows: Sequence[Row]) -> Iterator[Row]:
-    """Yield the rows. One that a test shows only with the change gets that as its first cause."""
-    change = f"the change ({named(_parts(rows), 2)})." if _parts(rows) else "the change."
+    """Yield `rows`, with the change as the first cause of each that a test surely shows worse."""
+    change = (
+        f"the change ({named(_parts_of_change(rows), 2)})."
+        if _parts_of_change(rows)
+        else "the change."
+    )
     for row in rows:
         fix = f"Leave the change out, or correct it. {row.fix if row.cause else ''}".strip()
         cause = f"{change} In the test, {row.cause}" if row.cause else change
@@ -71,15 +80,15 @@ def blaming_the_change(rows: Sequence[Row]) -> Iterator[Row]:
 
 
 def open_rows(rows: Sequence[Row]) -> Iterator[str]:
-    """Yield the rows that are accepted, worse or unknown."""
-    yield from _section("Accepted", _entries(row for row in rows if row.accepted_by))
-    rows = _typos(rows) or rows
+    """Yield the lines that list the accepted, the worse and the unknown `rows`."""
+    yield from _section("Accepted", _entries_of_rows(row for row in rows if row.accepted_by))
+    rows = _typo_rows(rows) or rows
     for standing in (Standing.WORSE, Standing.UNKNOWN):
-        own = (row for row in rows if row.is_open and row.standing is standing)
-        yield from _section(standing.capitalize(), _entries(own))
+        of_standing = (row for row in rows if row.is_open and row.standing is standing)
+        yield from _section(standing.capitalize(), _entries_of_rows(of_standing))
 
 
-def _typos(rows: Iterable[Row]) -> list[Row]:
+def _typo_rows(rows: Iterable[Row]) -> list[Row]:
     """Return the open rows of a misspelt name. All others may only follow from it."""
     return [row for row in rows if row.is_open and row.is_typo]
 
@@ -87,14 +96,14 @@ def _typos(rows: Iterable[Row]) -> list[Row]:
 def how_to_accept(rows: Sequence[Row]) -> Iterator[str]:
     """Yield the option that accepts the open rows that wait for no test, or why there is none."""
     settled = [row for row in rows if row.is_open and not row.is_pending]
-    names = [*_by_line(settled)]
+    names = [*_rows_by_line(settled)]
     if harms := [*dict.fromkeys(row.harm for row in settled if row.harm)]:
         yield f"Nobody can accept {' or '.join(harms)}."
-    elif names and not _typos(rows):
+    elif names and not _typo_rows(rows):
         yield f"To accept rows, add their names to the command: --accept {','.join(names)}"
 
 
-def unused(rows: Sequence[Row], risks: Sequence[Risk]) -> Iterator[str]:
+def idle_acceptances(rows: Sequence[Row], risks: Sequence[Risk]) -> Iterator[str]:
     """Yield each name of `--accept` that no row has, and each entry that covers nothing."""
     names = {name for row in rows for name in (row.name, row.group) if name}
     entries = []
@@ -106,50 +115,57 @@ def unused(rows: Sequence[Row], risks: Sequence[Risk]) -> Iterator[str]:
             yield one_line(f"--accept {risk.rule}: no row has that name{hint}")
     yield from misspelt_risks(entries)
     yield from unused_in_rows(entries, names)
-    lines = (
-        f"[{name}] {why}"
-        for row in rows
-        for name in (row.name, row.group)
-        if row.is_open and (why := why_not_accepted(risks, name, value=row.value))
-    )
-    yield from dict.fromkeys(lines)
+    yield from dict.fromkeys(_why_rows_stay_open(rows, risks))
 
 
-def _by_line(rows: Iterable[Row]) -> dict[str, list[Row]]:
+def _why_rows_stay_open(rows: Iterable[Row], risks: Sequence[Risk]) -> Iterator[str]:
+    """Yield why an entry of `risks` that names an open row does not accept that row."""
+    for row in (row for row in rows if row.is_open):
+        for name in (row.name, row.group):
+            if why := why_not_accepted(risks, name, value=row.value):
+                yield f"[{name}] {why}"
+
+
+def _rows_by_line(rows: Iterable[Row]) -> dict[str, list[Row]]:
     """Return the rows of each line by its name, the gravest first. A test has one line."""
     groups: dict[str, list[Row]] = {}
     for row in rows:
         groups.setdefault(row.group or row.name, []).append(row)
-    found: dict[str, list[Row]] = {}
-    for name, own in groups.items():
-        own.sort(
-            key=lambda row: next(at for at, one in enumerate(GRAVEST) if row.name.startswith(one))
-        )
-        found.setdefault(name if own[1:] else own[0].name, []).extend(own)
-    return found
+    lines: dict[str, list[Row]] = {}
+    for group, members in groups.items():
+        name = group if len(members) > 1 else members[0].name
+        lines.setdefault(name, []).extend(sorted(members, key=_rank_by_gravity))
+    return lines
 
 
-def _entries(rows: Iterable[Row]) -> list[list[str]]:
-    """Return the lines of each name. A cause and a fix stand only under their first row."""
-    found: list[list[str]] = []
-    said: set[str] = set()
-    for name, (row, *others) in _by_line(rows).items():
-        advice = [line for line in _advice(row) if line not in said]
+def _rank_by_gravity(row: Row) -> int:
+    """Return the place of `row` in `GRAVEST`, where 0 is the gravest."""
+    return next(rank for rank, prefix in enumerate(GRAVEST) if row.name.startswith(prefix))
+
+
+def _entries_of_rows(rows: Iterable[Row]) -> list[list[str]]:
+    """Return the lines for each name among `rows`. A cause or a fix is given only once."""
+    entries: list[list[str]] = []
+    given_advice: set[str] = set()
+    for name, (row, *others) in _rows_by_line(rows).items():
+        advice = [line for line in _advice_lines(row) if line not in given_advice]
         doubt = "(too few runs to be sure) " if row.may_be_chance else ""
         is_mirrored = name.startswith("forecast:")  # the other node's row says the same
         more = f"; the page has {len(others)} more" if others and not is_mirrored else ""
-        found.append([f"[{name}] {doubt}{row.text}{more}", *advice])
-        said.update(advice)
-    return found
+        entries.append([f"[{name}] {doubt}{row.text}{more}", *advice])
+        given_advice.update(advice)
+    return entries
 
 
-def _advice(row: Row) -> list[str]:
+def _advice_lines(row: Row) -> list[str]:
+    """Return the cause and the fix of an open `row`, or the reason of an accepted one."""
     reason = "" if row.reason in ("", BY_OPTION) else f"{row.reason} ({row.accepted_by})"
     parts = {"Cause": row.cause, "Fix": row.fix} if row.is_open else {"Reason": reason}
     return [f"{label}: {text}" for label, text in parts.items() if text]
 
 
 def _section(title: str, entries: Sequence[Sequence[str]], most: int = MOST) -> Iterator[str]:
+    """Yield `title` and the first `most` of the `entries`, indented; nothing without entries."""
     if entries:
         yield f"{title}:"
     for first, *rest in entries[:most]:
@@ -159,23 +175,26 @@ def _section(title: str, entries: Sequence[Sequence[str]], most: int = MOST) -> 
         yield f"  and {len(entries) - most} more; the page has all"
 
 
-def _tested(outcome: Outcome, reused: Sequence[Reused]) -> str:
+def _outcome_line(outcome: Outcome, reused: Sequence[Reused]) -> str:
     """Return the verdicts of a test, and the date of the oldest that an earlier run has stored."""
-    line = f"{short_name(outcome.test)}: {counts(outcome.after)}"
+    line = f"{short_name(outcome.test)}: {verdict_counts(outcome.after)}"
     if outcome.before:
-        line += f"; without the change: {counts(outcome.before)}"
+        line += f"; without the change: {verdict_counts(outcome.before)}"
     dates = [result.date for result in reused if result.test == outcome.test]
     return f"{line} (reused from {min(dates)})" if dates else line
 
 
-def counts(verdicts: Sequence[Verdict]) -> str:
-    """Return how often a test had each verdict."""
-    return ", ".join(f"{verdicts.count(one)} {one}" for one in sorted({*verdicts})) or "not run"
+def verdict_counts(verdicts: Sequence[Verdict]) -> str:
+    """Return how often each of `verdicts` came, as `1 FAIL, 2 PASS`."""
+    return (
+        ", ".join(f"{verdicts.count(verdict)} {verdict}" for verdict in sorted({*verdicts}))
+        or "not run"
+    )
 
 
-def cells(rows: Iterable[Row]) -> Iterator[tuple[str, str, str]]:
-    """Yield the table for a page, with its head."""
+def table_cells(rows: Iterable[Row]) -> Iterator[tuple[str, str, str]]:
+    """Yield `rows` as the cells of a table for a page, after its head."""
     yield "row", "result", "what"
     for row in rows:
         by = f", accepted by {row.accepted_by}" if row.accepted_by else ""
-        yield row.name, row.standing + by, " | ".join([row.text, *_advice(row)])
+        yield row.name, row.standing + by, " | ".join([row.text, *_advice_lines(row)])

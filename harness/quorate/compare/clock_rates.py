@@ -15,42 +15,48 @@ def rate_of(judged: Judgement) -> float | None:
     return ADAPTIVE if judged.mean_clock_rate else judged.clock_rate
 
 
-def same(one: float | None, other: float | None) -> bool:
+def is_same_rate(rate: float | None, other: float | None) -> bool:
     """Return whether two rates are equal, as far as they are known."""
-    return one is None or other is None or one == other
+    return rate is None or other is None or rate == other
 
 
-def paired(
+def pairs_of_same_rate(
     before: Sequence[Judgement], after: Sequence[Judgement]
 ) -> list[tuple[Judgement, Judgement]]:
     """Pair the valid repeats of a test in their order, each with one of the same rate."""
     pairs, left = [], valid(after)
     for old in valid(before):
-        places = (place for place, new in enumerate(left) if same(rate_of(old), rate_of(new)))
+        places = (
+            place for place, new in enumerate(left) if is_same_rate(rate_of(old), rate_of(new))
+        )
         if (place := next(places, None)) is not None:
             pairs.append((old, left.pop(place)))
     return pairs
 
 
-def matching(side: Sequence[Judgement], other: Sequence[Judgement]) -> list[Judgement]:
-    """Return the valid repeats whose rate the other side has too."""
+def runs_with_shared_rate(side: Sequence[Judgement], other: Sequence[Judgement]) -> list[Judgement]:
+    """Return the valid runs of `side` whose clock rate a run of `other` has too."""
     rates = {*map(rate_of, valid(other))}
-    return [one for one in valid(side) if any(same(rate_of(one), rate) for rate in rates)]
+    return [run for run in valid(side) if any(is_same_rate(rate_of(run), rate) for rate in rates)]
 
 
-def mismatch(before: Sequence[Judgement], after: Sequence[Judgement]) -> str:
+def rate_mismatch(before: Sequence[Judgement], after: Sequence[Judgement]) -> str:
     """Return the rates of both sides if one has a rate that the other lacks, else ""."""
     old, new = valid(before), valid(after)
-    if not (old and new) or len(matching(old, new) + matching(new, old)) == len(old + new):
+    if not (old and new) or len(
+        runs_with_shared_rate(old, new) + runs_with_shared_rate(new, old)
+    ) == len(old + new):
         return ""
-    return f"clock rate {_rates(old)} before, {_rates(new)} after"
+    return f"clock rate {_rates_in_words(old)} before, {_rates_in_words(new)} after"
 
 
-def _rates(side: Sequence[Judgement]) -> str:
-    return " and ".join(dict.fromkeys(_in_words(rate_of(one)) for one in side))
+def _rates_in_words(side: Sequence[Judgement]) -> str:
+    """Return the distinct clock rates of the runs in `side`, as `0.5 and adaptive`."""
+    return " and ".join(dict.fromkeys(_rate_in_words(rate_of(run)) for run in side))
 
 
-def _in_words(rate: float | None) -> str:
+def _rate_in_words(rate: float | None) -> str:
+    """Return `rate` as a number, or as `adaptive` or `unknown`."""
     if rate is None or isnan(rate):
         return "unknown"
     return "adaptive" if rate == ADAPTIVE else f"{rate:g}"

@@ -8,15 +8,11 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from quorate.compare.clock_rates import matching
+from quorate.compare.clock_rates import runs_with_shared_rate
 from quorate.compare.margins import Margin, margins
 from quorate.compare.measures import Measure, paired_measures
-from quorate.compare.one_test import (
-    Outcome as Outcome,
-    earlier,
-    outcome_of,
-    pooled_rows,
-)
+from quorate.compare.one_test import earlier
+from quorate.compare.outcome import Outcome, outcome_of, pooled_rows
 from quorate.compare.story import Proof
 from quorate.compare.warnings import new_warnings
 from quorate.errors import InputError
@@ -107,8 +103,12 @@ def compare_results(
     shared = {name: ids[name] for name in outcomes if outcomes[name].comparable and name in old}
     served = {REPEAT.sub("", result.test) for result in after if result.is_served}
     rows = [_with_cause(row, after) for row in pooled_rows(outcomes.values(), served)]
-    timed_before = [judged for name in shared for judged in matching(old[name], new[name])]
-    timed_after = [judged for name in shared for judged in matching(new[name], old[name])]
+    timed_before = [
+        judged for name in shared for judged in runs_with_shared_rate(old[name], new[name])
+    ]
+    timed_after = [
+        judged for name in shared for judged in runs_with_shared_rate(new[name], old[name])
+    ]
     packages = packages_of(before[-1].run if before else None, after[-1].run) if after else ()
     comparison = Comparison(
         outcomes=tuple(outcomes.values()),
@@ -121,6 +121,7 @@ def compare_results(
 
 
 def _verdicts_by_test(results: Iterable[StoredResult]) -> dict[str, list[Judgement]]:
+    """Return the verdicts of `results` by their test's plain name."""
     return by_test({result.test: result.judged} for result in results if result.judged)
 
 

@@ -12,7 +12,7 @@ SIDES = ("before", "after")
 
 def draw_distributions(measures: Iterable[Measure]) -> str:
     """Return a dot for each repeat of `measures`, and a line at each median."""
-    rows = {f"{short_name(one.test)}: {one.name}": one.pairs_s for one in measures}
+    rows = {f"{short_name(measure.test)}: {measure.name}": measure.pairs_s for measure in measures}
     dots = [
         {"measure": row, "side": side, "seconds": seconds}
         for row, pairs in rows.items()

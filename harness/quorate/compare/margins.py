@@ -3,7 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
-from quorate.compare.measures import cut_short
+from quorate.compare.measures import unended_accesses
 from quorate.judge.judgement import Judgement
 from quorate.runs.repeats import valid
 
@@ -26,19 +26,19 @@ class Margin:
 
 def margins(before: Iterable[Judgement], after: Iterable[Judgement]) -> Iterator[Margin]:
     """Yield the limits that both sides were measured against, the smallest margin first."""
-    old, new = _worst([*before]), _worst([*after])
-    found = (Margin(*key, old[key], new[key]) for key in old.keys() & new.keys())
-    yield from sorted(found, key=lambda margin: (margin.left, margin.objective))
+    old, new = _longest_by_objective([*before]), _longest_by_objective([*after])
+    of_both = (Margin(*key, old[key], new[key]) for key in old.keys() & new.keys())
+    yield from sorted(of_both, key=lambda margin: (margin.left, margin.objective))
 
 
-def _worst(verdicts: Sequence[Judgement]) -> dict[tuple[str, float], float]:
+def _longest_by_objective(verdicts: Sequence[Judgement]) -> dict[tuple[str, float], float]:
     """Return the longest time by objective and limit."""
     worst: dict[tuple[str, float], float] = {}
     for verdict in valid(verdicts):
-        untimed = [f"limit.{what}" for what in ("lost_writes", *cut_short(verdict))]
-        for one in verdict.limits:
-            if one.value is not None and one.limit and not one.is_of(*untimed):
-                what = one.facts.get("phase") or one.rule.removeprefix("limit.")
-                key = f"{one.facts['objective']} {what}", one.limit
-                worst[key] = max(worst.get(key, 0.0), one.value)
+        untimed = [f"limit.{what}" for what in ("lost_writes", *unended_accesses(verdict))]
+        for reading in verdict.limits:
+            if reading.value is not None and reading.limit and not reading.is_of(*untimed):
+                what = reading.facts.get("phase") or reading.rule.removeprefix("limit.")
+                key = f"{reading.facts['objective']} {what}", reading.limit
+                worst[key] = max(worst.get(key, 0.0), reading.value)
     return worst

@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from statistics import median
 
-from quorate.compare.clock_rates import paired
+from quorate.compare.clock_rates import pairs_of_same_rate
 from quorate.compare.promises import NOISE
 from quorate.judge.judgement import Judgement
 from quorate.runs.repeats import measures
@@ -31,7 +31,7 @@ class Measure:
 
     @property
     def is_outage(self) -> bool:
-        """Whether it is the longest outage, and not a phase."""
+        """Whether this is the longest outage, and not a phase."""
         return self.name.endswith(", longest")
 
     @property
@@ -45,25 +45,25 @@ def paired_measures(before: Repeats, after: Repeats, ids: Mapping[str, str]) -> 
     """Yield what a test has measured on both sides. `ids` has the id for each plain name."""
     lengths_s: dict[tuple[str, str], list[tuple[float, float]]] = {}
     for test in (test for test in before if test in after):
-        for name, pair_s in _paired(before[test], after[test]):
+        for name, pair_s in _lengths_in_pairs(before[test], after[test]):
             lengths_s.setdefault((ids[test], name), []).append(pair_s)
     for (test, name), pairs in sorted(lengths_s.items()):
         before_s, after_s = map(median, zip(*pairs, strict=True))
         yield Measure(test, name, before_s, after_s, tuple(pairs))
 
 
-def _paired(
+def _lengths_in_pairs(
     before: Sequence[Judgement], after: Sequence[Judgement]
 ) -> Iterator[tuple[str, tuple[float, float]]]:
     """Yield what both sides measured in each repeat of a test, unless neither had an outage."""
-    for old, new in paired(before, after):
-        old_s, new_s = _longest(old), _longest(new)
+    for old, new in pairs_of_same_rate(before, after):
+        old_s, new_s = _longest_measures(old), _longest_measures(new)
         for name in old_s.keys() & new_s.keys():
             if old_s[name] or new_s[name]:
                 yield name, (old_s[name], new_s[name])
 
 
-def cut_short(judged: Judgement) -> set[str]:
+def unended_accesses(judged: Judgement) -> set[str]:
     """Return `reads` and `writes` if one of their outages outlasted the test: it has no length."""
     return {
         access
@@ -72,14 +72,14 @@ def cut_short(judged: Judgement) -> set[str]:
     }
 
 
-def _longest(judged: Judgement) -> dict[str, float]:
+def _longest_measures(judged: Judgement) -> dict[str, float]:
     """Return each measure in `COMPARED`, of the guest or store that it took longest.
 
     They are not counted one by one, since one fault hits all of them.
     """
-    found: dict[str, float] = {}
-    unknown = [f"{access}, longest" for access in cut_short(judged)]
+    longest_s: dict[str, float] = {}
+    unknown = [f"{access}, longest" for access in unended_accesses(judged)]
     for name, length in measures(judged).items():
         if COMPARED.search(name) and (what := name.partition(" ")[2]) not in unknown:
-            found[what] = max(found.get(what, 0.0), length.seconds)
-    return found
+            longest_s[what] = max(longest_s.get(what, 0.0), length.seconds)
+    return longest_s

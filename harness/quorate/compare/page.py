@@ -9,10 +9,11 @@ from typing import Any, NamedTuple
 from pydantic import TypeAdapter, ValidationError
 from rich.console import Console
 
-from quorate.compare.answer import ANSWERS, cells, counts
-from quorate.compare.comparison import Comparison, Outcome
+from quorate.compare.answer import ANSWERS, table_cells, verdict_counts
+from quorate.compare.comparison import Comparison
 from quorate.compare.measures import Measure
 from quorate.compare.one_test import short_name
+from quorate.compare.outcome import Outcome
 from quorate.compare.story import Proof, summary
 from quorate.errors import InputError
 from quorate.files import write_text
@@ -41,7 +42,7 @@ class Runs(NamedTuple):
 def show(comparison: Comparison) -> None:
     """Print the tables of `comparison`, and what they mean."""
     console = Console(width=WIDTH)
-    for rows in _tables(comparison).values():
+    for rows in _detail_tables(comparison).values():
         if rows[1:]:
             console.print(table(rows), "")
     for line in conclusions(comparison):
@@ -61,23 +62,25 @@ def write(
     """
     folders = {"Before": runs.before, "After": runs.after}
     sides = {side: [Run(run.resolve().name, run) for run in folders[side]] for side in folders}
-    repeated = [one for one in comparison.measures if one.is_outage and one.pairs_s[1:]]
-    warnings = [*_warnings(comparison)]
+    repeated = [
+        measure for measure in comparison.measures if measure.is_outage and measure.pairs_s[1:]
+    ]
+    warnings = [*_warning_lines(comparison)]
     write_page(
         "comparison",
         page,
         sides={side: sides[side] for side in sides if sides[side]},
         subject=subject,
         summary=summary(comparison.proofs),
-        story=_story(comparison),
+        story=_story_tables(comparison),
         outcomes=comparison.outcomes,
         status=answer(comparison.rows),
         answer=ANSWERS[answer(comparison.rows)],
-        rows=[*cells(comparison.rows)],
+        rows=[*table_cells(comparison.rows)],
         conclusions=[line for line in conclusions(comparison) if line not in warnings],
         remarks=remarks,
         warnings=warnings,
-        tables=_tables(comparison),
+        tables=_detail_tables(comparison),
         svg=draw_distributions(repeated) if repeated else "",
     )
 
@@ -87,7 +90,7 @@ def store(
 ) -> Path:
     """Write the page and the JSON of a gate into `folder`, and return the page."""
     write(comparison, runs, folder / f"{FILE}.html", remarks, subject)
-    values = plain(comparison) | {"remarks": remarks}
+    values = as_json(comparison) | {"remarks": remarks}
     write_text(folder / f"{FILE}.json", json.dumps(values, indent=1, ensure_ascii=False) + "\n")
     return folder / f"{FILE}.html"
 
@@ -106,42 +109,49 @@ def stored_rows(run: Path) -> list[Row]:
         raise InputError(f"{run / FILE}.json: damaged; delete it") from None
 
 
-def plain(comparison: Comparison) -> dict[str, Any]:
+def as_json(comparison: Comparison) -> dict[str, Any]:
     """Return the comparison for JSON, with the sentence of each broken promise."""
-    outcomes = [*map(_plain_outcome, comparison.outcomes)]
+    outcomes = [*map(_outcome_as_json, comparison.outcomes)]
     return asdict(comparison) | {"outcomes": outcomes, "status": answer(comparison.rows)}
 
 
-def _plain_outcome(outcome: Outcome) -> dict[str, Any]:
+def _outcome_as_json(outcome: Outcome) -> dict[str, Any]:
+    """Return `outcome` for JSON, with a sentence for each broken promise."""
     return asdict(outcome) | {"broken": [*map(sentence, outcome.broken)]}
 
 
 def conclusions(comparison: Comparison) -> Iterator[str]:
     """Yield what the comparison means, one line each: broken promises first, then the rest."""
     for row in comparison.rows:
-        is_told = row.standing is not Standing.NOT_WORSE
-        if row.test and is_told and not row.name.startswith("test:"):
+        is_worse_or_unknown = row.standing is not Standing.NOT_WORSE
+        if row.test and is_worse_or_unknown and not row.name.startswith("test:"):
             yield f"{row.text} ({row.test})"
     for outcome in comparison.outcomes:
-        yield from _remarks(outcome)
-    yield from _warnings(comparison)
-    for one in (one for one in comparison.measures if one.is_outage and one.differs):
-        runs = f"medians of {len(one.pairs_s)} runs" if one.pairs_s[1:] else "one run"
-        figures = f"{one.before_s:.1f} s before, {one.after_s:.1f} s after"
-        yield f"{one.name}: {figures}; {runs} each ({one.test})"
+        yield from _remarks_on_outcome(outcome)
+    yield from _warning_lines(comparison)
+    for measure in comparison.measures:
+        if not (measure.is_outage and measure.differs):
+            continue
+        runs = f"medians of {len(measure.pairs_s)} runs" if measure.pairs_s[1:] else "one run"
+        figures = f"{measure.before_s:.1f} s before, {measure.after_s:.1f} s after"
+        yield f"{measure.name}: {figures}; {runs} each ({measure.test})"
 
 
-def _warnings(comparison: Comparison) -> Iterator[str]:
-    yield from (f"new warning: {one}" for one in comparison.warnings[:WARNINGS])
+def _warning_lines(comparison: Comparison) -> Iterator[str]:
+    """Yield the first new warnings of the journals, and how many more there are."""
+    yield from (f"new warning: {warning}" for warning in comparison.warnings[:WARNINGS])
     if more := len(comparison.warnings[WARNINGS:]):
         yield f"new warnings: {more} more; comparison.json or `quorate compare --json` has all"
 
 
-def _remarks(outcome: Outcome) -> Iterator[str]:
+def _remarks_on_outcome(outcome: Outcome) -> Iterator[str]:
+    """Yield that a test still fails, is fixed, or could not be compared."""
     if outcome.comparable and Verdict.FAIL in outcome.before and not outcome.broken:
         if Verdict.FAIL in outcome.after:
             yield f"still fails, also with the change: {outcome.test}"
-        elif not any(one.is_green for one in outcome.before):  # else it may have passed by chance
+        elif not any(
+            verdict.is_green for verdict in outcome.before
+        ):  # else it may have passed by chance
             yield f"fixed, fails only without the change: {outcome.test}"
     if outcome.rates:
         how = "partly" if outcome.comparable else "not"
@@ -151,11 +161,22 @@ def _remarks(outcome: Outcome) -> Iterator[str]:
         yield f"not compared: {outcome.test}: one side has no valid run"
 
 
-def _story(comparison: Comparison) -> dict[str, Rows]:
-    fixed = ((f"{p.found} [{p.rule}]", p.fixed, _proved(p)) for p in comparison.proofs if p.fixed)
-    still = ((p.rule, p.found, p.result) for p in comparison.proofs if not p.fixed)
+def _story_tables(comparison: Comparison) -> dict[str, Rows]:
+    """Return the tables of fixes, steps, remaining findings and accepted risks, by title."""
+    fixed = (
+        (f"{proof.found} [{proof.rule}]", proof.fixed, _result_of_proof(proof))
+        for proof in comparison.proofs
+        if proof.fixed
+    )
+    still = (
+        (proof.rule, proof.found, proof.result) for proof in comparison.proofs if not proof.fixed
+    )
     steps = ((row.text,) for row in comparison.rows if row.name == "steps")
-    accepted = ((r.name, r.text, r.reason, r.accepted_by) for r in comparison.rows if r.accepted_by)
+    accepted = (
+        (row.name, row.text, row.reason, row.accepted_by)
+        for row in comparison.rows
+        if row.accepted_by
+    )
     return {
         "Findings and their fixes": [("found", "fix", "what the tests show"), *fixed],
         "The steps for the running cluster": [("on the twin",), *steps],
@@ -164,14 +185,21 @@ def _story(comparison: Comparison) -> dict[str, Rows]:
     }
 
 
-def _proved(proof: Proof) -> str:
+def _result_of_proof(proof: Proof) -> str:
     """Return the result of a fix's test, with its name in words, which fit into a column."""
     return f"{proof.result} (test: {proof.test.replace('_', ' ')})" if proof.test else proof.result
 
 
-def _tables(comparison: Comparison) -> dict[str, Rows]:
-    tests = ((o.test, counts(o.before), counts(o.after)) for o in comparison.outcomes)
-    packages = ((p.name, p.before or "none", p.after or "none") for p in comparison.packages)
+def _detail_tables(comparison: Comparison) -> dict[str, Rows]:
+    """Return the tables of verdicts, reused results, outages, limits and packages, by title."""
+    tests = (
+        (outcome.test, verdict_counts(outcome.before), verdict_counts(outcome.after))
+        for outcome in comparison.outcomes
+    )
+    packages = (
+        (package.name, package.before or "none", package.after or "none")
+        for package in comparison.packages
+    )
     reused = (
         (short_name(result.test), result.side, result.verdict, result.date, result.run)
         for result in comparison.reused
@@ -179,21 +207,23 @@ def _tables(comparison: Comparison) -> dict[str, Rows]:
     return {
         "Verdicts": [("test", "before", "after"), *tests],
         "Results of earlier runs": [("test", "cluster", "verdict", "date", "run"), *reused],
-        "Outages": [*_measures(comparison.measures)],
-        "Limits": [*_margins(comparison)],
+        "Outages": [*_measure_rows(comparison.measures)],
+        "Limits": [*_margin_rows(comparison)],
         "Packages": [("package", "before", "after"), *packages],
     }
 
 
-def _measures(measures: Iterable[Measure]) -> Iterator[tuple[str, ...]]:
+def _measure_rows(measures: Iterable[Measure]) -> Iterator[tuple[str, ...]]:
+    """Yield the head and the rows of the table of outages and phases."""
     yield "test", "outage or phase (median)", "runs", "before", "after"
-    for one in measures:
-        seconds = f"{one.before_s:.1f} s", f"{one.after_s:.1f} s"
-        yield short_name(one.test), one.name, str(len(one.pairs_s)), *seconds
+    for measure in measures:
+        seconds = f"{measure.before_s:.1f} s", f"{measure.after_s:.1f} s"
+        yield short_name(measure.test), measure.name, str(len(measure.pairs_s)), *seconds
 
 
-def _margins(comparison: Comparison) -> Iterator[tuple[str, ...]]:
+def _margin_rows(comparison: Comparison) -> Iterator[tuple[str, ...]]:
+    """Yield the head and the rows of the table of what is left of each limit."""
     yield "objective (worst value)", "limit", "before", "after", "left"
-    for one in comparison.margins:
-        seconds = (f"{one.limit_s:g} s", f"{one.before_s:.1f} s", f"{one.after_s:.1f} s")
-        yield one.objective, *seconds, f"{one.left:.0%}"
+    for margin in comparison.margins:
+        seconds = (f"{margin.limit_s:g} s", f"{margin.before_s:.1f} s", f"{margin.after_s:.1f} s")
+        yield margin.objective, *seconds, f"{margin.left:.0%}"

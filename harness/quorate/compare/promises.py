@@ -50,55 +50,62 @@ class Growth(IntEnum):
 
 
 class Promises:
-    """Those of one valid run."""
+    """The promises of one valid run, each with its readings."""
 
     def __init__(self, judged: Judgement) -> None:
         self.judged, self.guests = judged, guests_of(judged)
-        objectives = ((one.subject, str(one.facts.get("objective"))) for one in judged.limits)
-        self._hit = {guest_of(subject) for subject, name in objectives if name.endswith(".hit")}
+        self._hit_guests = {
+            guest_of(limit.subject)
+            for limit in judged.limits
+            if str(limit.facts.get("objective")).endswith(".hit")
+        }
         names = "|".join(map(re.escape, sorted(self.guests, key=len, reverse=True))) or "(?!)"
         name = rf"(?<![^\W_])(?:{names})(?![^\W_])"
-        self._names = re.compile(rf"{name}(?:(?:, | and ){name})*")
-        broken = judged.broken if judged.verdict is Verdict.FAIL else ()
-        tolerated = {self.about(one.finding): one for one in judged.tolerated}
-        self.tolerated = {
-            key: tolerated[key] for key in tolerated.keys() - {*map(self.about, broken)}
-        }
-        """The promises that it has broken only as a limit of the stack, or as an accepted risk."""
-        broken += tuple(one.finding for one in judged.tolerated)
-        measured = [one for one in judged.limits if one.value is not None]
-        each = [self.read(one, is_broken=False) for one in measured]
-        each += (self.read(one, is_broken=True) for one in broken)
+        self._list_of_guests = re.compile(rf"{name}(?:(?:, | and ){name})*")
+
+        failures = judged.broken if judged.verdict is Verdict.FAIL else ()
+        self.tolerated = {self.promise_of(breach.finding): breach for breach in judged.tolerated}
+        """The promises that the run broke only as a limit of the stack, or as an accepted risk."""
+        for failure in failures:
+            self.tolerated.pop(self.promise_of(failure), None)
+
+        measured = [limit for limit in judged.limits if limit.value is not None]
+        broken = [*failures, *(breach.finding for breach in judged.tolerated)]
+        readings = [self._reading(finding, is_broken=False) for finding in measured]
+        readings += (self._reading(finding, is_broken=True) for finding in broken)
+        readings.sort(key=lambda reading: (reading.is_broken, reading.size), reverse=True)
         self.readings: dict[Promise, dict[str, Reading]] = {}
         """The worst reading of each subject, the worst subject first."""
-        for one in sorted(each, key=lambda one: one[:2], reverse=True):
-            subject = "" if one.finding.is_of("I9") else one.finding.subject
-            self.readings.setdefault(self.about(one.finding), {}).setdefault(subject, one)
+        for reading in readings:
+            subject = "" if reading.finding.is_of("I9") else reading.finding.subject
+            by_subject = self.readings.setdefault(self.promise_of(reading.finding), {})
+            by_subject.setdefault(subject, reading)
 
-    def general(self, text: str) -> str:
-        """Return a text without what differs from run to run."""
-        return FIGURE.sub("", self._names.sub("VM", text))
+    def without_particulars(self, text: str) -> str:
+        """Return `text` without its figures, and with `VM` for the names of VMs."""
+        return FIGURE.sub("", self._list_of_guests.sub("VM", text))
 
-    def about(self, finding: Finding) -> Promise:
+    def promise_of(self, finding: Finding) -> Promise:
         """Return the promise of a finding."""
         facts, guest = finding.facts, guest_of(finding.subject)
         if "objective" in facts:
             role = str(facts["objective"]).rpartition(".")[2]
             return Promise(finding.rule, role, str(facts.get("phase", "")))
-        role = "hit" if guest in self._hit else "bystander"
+        role = "hit" if guest in self._hit_guests else "bystander"
         return Promise(
             finding.rule.partition(".")[0] if finding.rule.startswith("I") else finding.rule,
-            role if guest in self.guests else self.general(finding.subject),
-            self.general(str(facts.get("reason") or facts.get("text") or "")),
+            role if guest in self.guests else self.without_particulars(finding.subject),
+            self.without_particulars(str(facts.get("reason") or facts.get("text") or "")),
         )
 
-    def read(self, finding: Finding, *, is_broken: bool) -> Reading:
+    def _reading(self, finding: Finding, *, is_broken: bool) -> Reading:
         """Return the reading of a finding."""
         return Reading(is_broken, self._size(finding), from_fault(self.judged, finding))
 
     def _size(self, finding: Finding) -> float:
+        """Return how large `finding` is: lost writes, or seconds, or 1. What never ended is inf."""
         if isinstance(losses := finding.facts.get("losses"), dict):
-            return sum(len(own) for own in losses.values() if isinstance(own, list))
+            return sum(len(writes) for writes in losses.values() if isinstance(writes, list))
         if not finding.is_of("limit"):
             return max(1, finding.length_s if finding.is_of(*LASTING) else 0)
         service = (self.judged.reads | self.judged.writes).get(finding.subject)
@@ -107,27 +114,36 @@ class Promises:
             return inf
         return finding.value + float(str(finding.facts.get("further_s", 0)))
 
-    def of(self, promise: Promise) -> list[Reading]:
-        """Return the readings of a promise, the worst first."""
+    def readings_of(self, promise: Promise) -> list[Reading]:
+        """Return the readings of `promise`, the worst first."""
         return [*self.readings.get(promise, {}).values()]
 
-    def against(self, before: Iterable[Promises], promise: Promise) -> tuple[Growth, Reading]:
-        """Return how far a promise is broken beyond each earlier run, and where."""
-        return min((self._beyond(one, promise) for one in before), key=lambda one: one[0])
+    def breaks(self, promise: Promise) -> bool:
+        """Return whether this run breaks `promise` for any VM or store."""
+        return any(reading.is_broken for reading in self.readings_of(promise))
 
-    def _beyond(self, before: Promises, promise: Promise) -> tuple[Growth, Reading]:
-        """The worst VM is held against the worst, and so on. A further VM may be as the worst."""
-        old, new = before.of(promise), self.of(promise)
-        further = len(self.judged.reads | self.judged.writes)
-        further -= len(before.judged.reads | before.judged.writes)
+    def growth_beyond(self, before: Iterable[Promises], promise: Promise) -> tuple[Growth, Reading]:
+        """Return how far `promise` is broken beyond even the worst run `before`, and where."""
+        growths = (self._growth_beyond_run(run, promise) for run in before)
+        return min(growths, key=lambda pair: pair[0])
+
+    def _growth_beyond_run(self, before: Promises, promise: Promise) -> tuple[Growth, Reading]:
+        """Return how far `promise` is broken beyond the one run `before`, and where.
+
+        The worst VM is held against the worst, and so on. An added VM may be as bad as the worst.
+        """
+        old, new = before.readings_of(promise), self.readings_of(promise)
+        added = len(self.judged.reads | self.judged.writes)
+        added -= len(before.judged.reads | before.judged.writes)
         if promise.rule.startswith("limit") and before.judged.limits:
-            further = len(new) - len(old)
-        peers = iter(old[:1] * further + old)
-        return max(((growth(next(peers, None), one), one) for one in new), key=lambda one: one[0])
+            added = len(new) - len(old)
+        peers = iter(old[:1] * added + old)
+        growths = ((growth_of(next(peers, None), reading), reading) for reading in new)
+        return max(growths, key=lambda pair: pair[0])
 
 
-def growth(old: Reading | None, new: Reading) -> Growth:
-    """Return how much worse a reading is than another one."""
+def growth_of(old: Reading | None, new: Reading) -> Growth:
+    """Return how much worse the reading `new` is than `old`."""
     if not new.is_broken:
         return Growth.NONE
     if old is None or new.size > old.size * (BEYOND_DOUBT if old.is_broken else NOISE):
@@ -139,5 +155,5 @@ def growth(old: Reading | None, new: Reading) -> Growth:
 
 def guests_of(judged: Judgement) -> set[str]:
     """Return the VMs that a test has watched."""
-    subjects = (*judged.reads, *judged.writes, *(one.subject for one in judged.limits))
+    subjects = (*judged.reads, *judged.writes, *(limit.subject for limit in judged.limits))
     return {*map(guest_of, subjects)} - {""}

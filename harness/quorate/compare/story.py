@@ -52,7 +52,8 @@ class Proof:
 def story(difference: Difference, proofs: Iterable[Proof]) -> Iterator[Proof]:
     """Yield `proofs` with their findings, then the other findings that are gone, then the rest."""
     old_findings = {
-        finding.rule.name: _in_words(finding) for finding in reversed(difference.old.findings)
+        finding.rule.name: _finding_in_words(finding)
+        for finding in reversed(difference.old.findings)
     }
     with_proof = set()
     for proof in proofs:
@@ -60,15 +61,16 @@ def story(difference: Difference, proofs: Iterable[Proof]) -> Iterator[Proof]:
         yield replace(proof, found=old_findings.get(proof.rule, proof.found))
     for finding in difference.gone:
         if finding.rule.name not in with_proof:
-            yield Proof(finding.rule.name, _in_words(finding), WITH_THE_CHANGE, result=GONE)
+            yield Proof(finding.rule.name, _finding_in_words(finding), WITH_THE_CHANGE, result=GONE)
     for finding in difference.unchanged:
         if not finding.accepted and finding.rule.severity in ("error", "warning"):
             result = f"{finding.rule.severity}, not accepted"
-            words = _in_words(finding)
+            words = _finding_in_words(finding)
             yield Proof(finding.rule.name, words, result=result, state=ProofState.STILL_FOUND)
 
 
-def _in_words(finding: BrokenRule) -> str:
+def _finding_in_words(finding: BrokenRule) -> str:
+    """Return the title of `finding` with its first place, and the number of the others."""
     first, *others = finding.remarks
     words = f"{finding.rule.title} {first.text}"
     return f"{words}, and {len(others)} more" if others else words
@@ -81,7 +83,7 @@ def accepted_findings(difference: Difference) -> Iterator[Row]:
             yield Row(
                 row_name("accepted", finding.rule.name),
                 Standing.NOT_WORSE,
-                _in_words(finding),
+                _finding_in_words(finding),
                 accepted_by=risk.by or "the cluster's files",
                 reason=risk.reason,
             )

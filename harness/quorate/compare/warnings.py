@@ -54,26 +54,31 @@ def _warnings_by_test(
         name = plain_name(result.test)
         if name not in tests or result.is_served:
             continue
-        if (lines := _lines(result.folder / TIMELINE)) is not None:
-            warnings.setdefault(name, []).append(set(_warnings(lines)))
+        if (lines := _read_journal_lines(result.folder / TIMELINE)) is not None:
+            warnings.setdefault(name, []).append(set(_general_warnings(lines)))
     return warnings
 
 
-def _lines(record: Path) -> list[JournalLine] | None:
-    """Return the sought lines of a record in order of time, or None if it is damaged or cut."""
+def _read_journal_lines(record: Path) -> list[JournalLine] | None:
+    """Return the warnings and traces in `record` by time, or None if it is damaged or cut."""
     try:
         content = record.read_bytes()
         if b'"closed"' not in content[content.rfind(b"\n", 0, -1) :] or content[-1:] != b"\n":
             return None
-        events = [EVENT.validate_json(line) for _, line in sorted({*_sought(content)})]
+        events = [
+            EVENT.validate_json(line) for _, line in sorted({*_lines_with_sought_text(content)})
+        ]
     except OSError, ValueError:  # a ValidationError is a ValueError
         return None
-    found = [event for event in events if isinstance(event, JournalLine)]
-    return sorted(found, key=lambda line: line.at_s)
+    lines = [event for event in events if isinstance(event, JournalLine)]
+    return sorted(lines, key=lambda line: line.at_s)
 
 
-def _sought(content: bytes) -> Iterator[tuple[int, bytes]]:
-    """Yield place and text of the sought lines. To look at each line takes six times as long."""
+def _lines_with_sought_text(content: bytes) -> Iterator[tuple[int, bytes]]:
+    """Yield the offset and the text of each line of `content` that has a text of `SOUGHT`.
+
+    To look at each line takes six times as long.
+    """
     for text in SOUGHT:
         at = content.find(text)
         while at >= 0:
@@ -82,7 +87,8 @@ def _sought(content: bytes) -> Iterator[tuple[int, bytes]]:
             at = content.find(text, end)
 
 
-def _warnings(lines: Iterable[JournalLine]) -> Iterator[str]:
+def _general_warnings(lines: Iterable[JournalLine]) -> Iterator[str]:
+    """Yield the warnings in `lines` with `#` for numbers, and without the kernel's long reports."""
     reports_until_s: dict[str, float] = {}
     for line in lines:
         is_kernel = line.who == "kernel"

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from quorate.compare import page
-from quorate.compare.answer import blaming_the_change, unused
+from quorate.compare.answer import blaming_the_change, idle_acceptances
 from quorate.compare.comparison import Comparison, compare
 from quorate.compare.one_test import unknown
 from quorate.compare.story import story
@@ -171,7 +171,7 @@ class _Gate:
         comparison = replace(comparison, rows=tuple(blaming_the_change(comparison.rows)))
         comparison = self._with_story(comparison, proving, results)
         remarks = [*first_remarks, *self.remarks, *words.other_versions(results.runs(Side.CHANGED))]
-        remarks += unused(comparison.rows, self.request.accepted)
+        remarks += idle_acceptances(comparison.rows, self.request.accepted)
         if self._only_lists:
             return Answer(comparison, remarks)
         self.folder = self.folder or make_run(self.request.reports)

@@ -7,7 +7,7 @@ from itertools import takewhile
 from pathlib import Path
 from typing import NamedTuple
 
-from quorate.compare.clock_rates import same
+from quorate.compare.clock_rates import is_same_rate
 from quorate.compare.comparison import by_test
 from quorate.compare.one_test import earlier, unknown
 from quorate.judge.judgement import Judgement, Verdict
@@ -195,7 +195,7 @@ class History:
         """Yield the outage of each passed test that has grown most, if it is newly slow."""
         for test in self.having(Verdict.PASS):
             old, new = self.before(test), self.last[test]
-            if not (old and same(old.clock_rate, new.clock_rate)):
+            if not (old and is_same_rate(old.clock_rate, new.clock_rate)):
                 continue
             outages = [
                 Slower(test, service, old.outages_s[service], after_s)

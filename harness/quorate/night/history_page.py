@@ -6,7 +6,7 @@ from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
-from quorate.compare.answer import cells
+from quorate.compare.answer import table_cells
 from quorate.judge.judgement import Verdict
 from quorate.night.context import NO_CONTEXT, NightContext
 from quorate.night.headline import headline
@@ -49,7 +49,7 @@ def write_history(
         history=history,
         problems=problems,
         headline=headline(history, problems, context),
-        rows=list(cells(context.deciding_rows(history))),
+        rows=list(table_cells(context.deciding_rows(history))),
         reference=compared_with(history),
         news=news(history, context),
         unused_risks=unused_risks(history, context),

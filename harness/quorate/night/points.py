@@ -4,7 +4,7 @@ from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from quorate.compare.one_test import CLEAN, outcome_of
+from quorate.compare.outcome import CLEAN, outcome_of
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.night.stored import read_run
 from quorate.risks.risk import never_accepted

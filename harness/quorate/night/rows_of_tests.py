@@ -3,7 +3,8 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
-from quorate.compare.one_test import outcome_of, unknown
+from quorate.compare.one_test import unknown
+from quorate.compare.outcome import outcome_of
 from quorate.judge.accepted import is_covered_today
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.risks.risk import Risk, never_accepted

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import timedelta
 
-from quorate.compare.answer import unused
+from quorate.compare.answer import idle_acceptances
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Verdict
 from quorate.night.context import NO_CONTEXT, NightContext, shortened
@@ -134,7 +134,7 @@ def _functions_of(tests: Iterable[str]) -> set[str]:
 def unused_risks(history: History, context: NightContext) -> list[str]:
     """Return the lines about accepted risks that cover nothing in the last night."""
     verdicts = {test: point.judged for test, point in history.last.items()}
-    of_rows = unused(context.table(history), context.accepted)
+    of_rows = idle_acceptances(context.table(history), context.accepted)
     return [*of_rows, *unused_in_tests(context.accepted, verdicts)]
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 from hypothesis import given, settings, strategies as st
-from quorate.compare.one_test import outcome_of, pooled_rows
+from quorate.compare.outcome import outcome_of, pooled_rows
 from quorate.errors import Exit
 from quorate.judge.judgement import Outage, Service
 from quorate.record.finding import Finding

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from quorate.compare.one_test import outcome_of, pooled_rows
+from quorate.compare.outcome import outcome_of, pooled_rows
 from quorate.compare.promises import Promises
 from quorate.judge.judgement import Judgement, Service, Verdict
 from quorate.record.finding import Finding
@@ -16,13 +16,16 @@ def failed(*broken, guests=("web", "shop")):
 
 
 def test_the_name_of_a_vm_may_begin_with_that_of_another():
-    assert Promises(failed(guests=("web", "web-old"))).general("web-old hangs") == "VM hangs"
+    assert (
+        Promises(failed(guests=("web", "web-old"))).without_particulars("web-old hangs")
+        == "VM hangs"
+    )
 
 
 def test_an_error_line_is_one_reading_whichever_vm_it_names():
     lines = [Finding(rule="I9.line", subject=vm, facts={"text": "oops"}) for vm in ("web", "shop")]
     promises = Promises(failed(*lines))
-    assert len(promises.of(promises.about(lines[0]))) == 1
+    assert len(promises.readings_of(promises.promise_of(lines[0]))) == 1
 
 
 def test_an_outage_that_never_ends_before_and_after_can_hide_more():

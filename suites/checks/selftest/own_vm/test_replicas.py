@@ -1,7 +1,7 @@
 """What verdict, line, page and gate make of an own VM's replicas. The record is real."""
 
 import pytest
-from quorate.compare.one_test import outcome_of
+from quorate.compare.outcome import outcome_of
 from quorate.judge.invariants.copies import copies_equal
 from quorate.judge.verdict import judge
 from quorate.record.events import (

@@ -6,7 +6,7 @@ import shutil
 from datetime import UTC, datetime
 
 import pytest
-from quorate.compare.one_test import outcome_of
+from quorate.compare.outcome import outcome_of
 from quorate.judge.verdict import judge, judge_file
 from quorate.night.history import History
 from quorate.night.summary import summary
