@@ -44,23 +44,27 @@ PROMISES = {
 """By the feature that they need. Without another feature, a main test is skipped, and is a row."""
 
 
-def of_check(difference: Difference) -> Iterator[Row]:
+def rows_of_check(difference: Difference) -> Iterator[Row]:
     """Yield the rows of `quorate check NEW --against OLD`."""
-    yield from map(_of_forecast, difference.worse)
-    yield from _of_headroom(difference)
+    yield from map(_row_of_forecast, difference.worse)
+    yield from _rows_of_headroom(difference)
     for finding in difference.new.of("error", "warning"):
-        yield _of_finding(finding, difference.old)
+        yield _row_of_finding(finding, difference.old)
     if difference.new.failed:
-        yield incomplete(difference.new.failed[0])
+        yield incomplete_row(difference.new.failed[0])
     elif difference.actions is None:
-        yield incomplete(NO_TRANSITION)
-    if forced := sorted(_stopped_by_force(difference.new) - _stopped_by_force(difference.old)):
-        yield _dropped("orderly stop", f"each stop or move switches {named(forced)} off at once")
+        yield incomplete_row(NO_TRANSITION)
+    if forced := sorted(
+        _vms_stopped_by_force(difference.new) - _vms_stopped_by_force(difference.old)
+    ):
+        yield _row_of_dropped_promise(
+            "orderly stop", f"each stop or move switches {named(forced)} off at once"
+        )
     for action in difference.actions or ():
-        yield _of_action(action, difference.old)
+        yield _row_of_action(action, difference.old)
 
 
-def _of_finding(finding: BrokenRule, old: Checked) -> Row:
+def _row_of_finding(finding: BrokenRule, old: Checked) -> Row:
     """Return the row of a `finding` of the changed files. It names each place that it covers."""
     rule, new_spots = finding.rule, _new_spots(finding, old)
     standing = Standing.UNKNOWN if rule.about == "reading" else Standing.WORSE
@@ -76,7 +80,7 @@ def _of_finding(finding: BrokenRule, old: Checked) -> Row:
     )
 
 
-def _of_action(action: Action, old: Checked) -> Row:
+def _row_of_action(action: Action, old: Checked) -> Row:
     """Return the row of what Pacemaker does to a resource when the change is applied."""
     resource = old.site.cib.resources.get(action.resource)
     is_fence_device = bool(resource and resource.is_fence_device)
@@ -91,40 +95,49 @@ def _of_action(action: Action, old: Checked) -> Row:
     )
 
 
-def of_first_check(checked: Checked) -> Iterator[Row]:
+def rows_of_first_check(checked: Checked) -> Iterator[Row]:
     """Yield the rows of a cluster without an earlier version: the losses that it cannot bear."""
-    cuts = [one for one in checked.forecasts if one.event == "power"]
-    found = worse_forecasts([replace(one, shares_power=False) for one in cuts], [])
-    yield from (_of_forecast(one) for one in found if one.is_sure)
-    if lacking := checked.not_read or ["the files allow no forecast of a power cut"] * (not cuts):
-        yield incomplete(lacking[0])
+    power_cuts = [
+        replace(forecast, shares_power=False)
+        for forecast in checked.forecasts
+        if forecast.event == "power"
+    ]
+    yield from (
+        _row_of_forecast(worse) for worse in worse_forecasts(power_cuts, []) if worse.is_sure
+    )
+    if checked.not_read:
+        yield incomplete_row(checked.not_read[0])
+    elif not power_cuts:
+        yield incomplete_row("the files allow no forecast of a power cut")
 
 
-def incomplete(why: str) -> Row:
+def incomplete_row(why: str) -> Row:
     """Return the row of a check that has not seen all that it needs."""
     return Row("check:incomplete", Standing.UNKNOWN, f"not checked: {why}")
 
 
-def _new_spots(found: BrokenRule, old: Checked) -> list[Spot]:
-    """A warning is not new where it stood before, nor for a new VM if the others have it."""
-    same = [one for one in old.of("error", "warning") if one.rule.name == found.rule.name]
-    if found.rule.severity == "error" or not same:
-        return [*found.remarks]
+def _new_spots(finding: BrokenRule, old: Checked) -> list[Spot]:
+    """Return the places of `finding` that count as new against the `old` check.
+
+    A warning is not new where it stood before, nor for a new VM if the others have it.
+    """
+    of_same_rule = [
+        earlier for earlier in old.of("error", "warning") if earlier.rule.name == finding.rule.name
+    ]
+    if finding.rule.severity == "error" or not of_same_rule:
+        return [*finding.remarks]
     # Its state may differ: a change that fixes one of two short timeouts makes nothing worse.
-    had = {(spot.harm.subject, spot.harm.part) for alike in same for spot in alike.remarks}
+    had = {(spot.harm.subject, spot.harm.part) for alike in of_same_rule for spot in alike.remarks}
     names = names_in(old.site)
-    others = (spot for spot in found.remarks if (spot.harm.subject, spot.harm.part) not in had)
+    others = (spot for spot in finding.remarks if (spot.harm.subject, spot.harm.part) not in had)
     return [spot for spot in others if not names or {*spot.harm.subject.split(",")} <= names]
 
 
-def _of_forecast(worse: Worse) -> Row:
+def _row_of_forecast(worse: Worse) -> Row:
+    """Return the row of a forecast that gets worse. It is unknown if only memory may lack."""
     after = worse.after
-    sizes = (after.memory_mib if worse.is_sure else _largest(after)).values()
-    lines = [
-        f"a survivor needs {gib(need)}, and has {gib(room) if room else 'an unknown size'}"
-        for need, room in sizes
-        if need > room
-    ]
+    sizes = (after.memory_mib if worse.is_sure else _needs_without_balloons(after)).values()
+    lines = [_shortage_in_words(need, room) for need, room in sizes if need > room]
     lines += (
         f"{node} has {headroom_in_words(room)}"
         for node, room in after.headroom.items()
@@ -138,7 +151,13 @@ def _of_forecast(worse: Worse) -> Row:
     return Row(MEMORY, Standing.UNKNOWN, text, fix=HOW_TO_STATE_RAM)
 
 
-def _of_headroom(difference: Difference) -> Iterator[Row]:
+def _shortage_in_words(need_mib: int, room_mib: int) -> str:
+    """Return what a survivor needs and has. A room of 0 is unknown."""
+    room = size_in_words(room_mib) if room_mib else "an unknown size"
+    return f"a survivor needs {size_in_words(need_mib)}, and has {room}"
+
+
+def _rows_of_headroom(difference: Difference) -> Iterator[Row]:
     """Yield what the fullest survivor has left, if the change alters that and all still fits."""
     before, after = _least_headroom(difference.old), _least_headroom(difference.new)
     if after and after != before and after.left_mib >= 0:
@@ -153,28 +172,29 @@ def _least_headroom(checked: Checked) -> Headroom | None:
     return min(rooms, default=None)
 
 
-def _largest(forecast: Forecast) -> dict[str, tuple[int, int]]:
+def _needs_without_balloons(forecast: Forecast) -> dict[str, tuple[int, int]]:
+    """Return each node's need and room in MiB, if all its VMs take their maximum."""
     sizes, most = forecast.memory_mib.items(), forecast.maximum_mib
     return {node: (max(need, most[node]), room) for node, (need, room) in sizes}
 
 
-def gib(mib: int) -> str:
-    """Return a size in words."""
+def size_in_words(mib: int) -> str:
+    """Return `mib` in words, as `512 MiB` or `1.5 GiB`."""
     return f"{mib / 1024:.4g} GiB" if mib >= 1024 else f"{mib} MiB"
 
 
-def of_limits(sides: Sides, objectives: Path) -> Iterator[Row]:
+def rows_of_limits(sides: Sides, objectives: Path) -> Iterator[Row]:
     """Yield a row for each limit that the new timers widen. Those of the user never grow."""
-    old, new = (
-        in_force(objectives, one.timers) for one in (sides, replace(sides, limits_of=sides.changed))
-    )
+    old = in_force(objectives, sides.timers)
+    new = in_force(objectives, replace(sides, limits_of=sides.changed).timers)
     grown: dict[str, tuple[float, float]] = {}
     for key, seconds in waits((sides.limits_of or sides.unchanged).topology.timers):
-        was_s, now_s = (limit_at(one, key) for one in (old, new))
+        was_s, now_s = limit_at(old, key), limit_at(new, key)
         is_promised = seconds[0] or not key.startswith("lan_loss")  # only with a ping rule
         if key.endswith("longest_s") and is_promised and was_s and now_s > NOISE * was_s:
             grown.setdefault(key.partition(".")[0], (was_s, now_s))
-    for fault in [one for one in grown if one in OUTAGES] or grown:  # others share their timers
+    main_faults = [fault for fault in grown if fault in OUTAGES]  # the others share their timers
+    for fault in main_faults or grown:
         was_s, now_s = grown[fault]
         what = OUTAGES.get(fault, f"the outage of the class {fault}")
         text = f"with the new timers, {what} may take {now_s:g} s; the limit is {was_s:g} s"
@@ -183,15 +203,19 @@ def of_limits(sides: Sides, objectives: Path) -> Iterator[Row]:
         yield Row(LIMITS, Standing.NOT_WORSE, "no limit of an outage grows by over a quarter")
 
 
-def of_promises(sides: Sides) -> Iterator[Row]:
-    """Yield each promise that the tests of the changed twin no longer hold it to."""
+def rows_of_promises(sides: Sides) -> Iterator[Row]:
+    """Yield a row for each promise that the tests of the changed twin no longer check."""
     dropped = {*sides.changed.twin.lacks} - {*sides.unchanged.twin.lacks}
-    yield from (_dropped(name, text) for name, text in PROMISES.items() if name in dropped)
+    yield from (
+        _row_of_dropped_promise(name, text) for name, text in PROMISES.items() if name in dropped
+    )
 
 
-def _dropped(promise: str, text: str) -> Row:
+def _row_of_dropped_promise(promise: str, text: str) -> Row:
+    """Return the worse row of a `promise` that the change gives up, as `text` says."""
     return Row(row_name("promise", promise), Standing.WORSE, f"a promise is dropped: {text}")
 
 
-def _stopped_by_force(checked: Checked) -> set[str]:
-    return {one.id for one in checked.site.guests if one.params["force_stop"].on}
+def _vms_stopped_by_force(checked: Checked) -> set[str]:
+    """Return the VMs with force_stop, which are switched off instead of shut down."""
+    return {guest.id for guest in checked.site.guests if guest.params["force_stop"].on}

@@ -42,17 +42,17 @@ class Candidate:
 
     @property
     def is_cut(self) -> bool:
-        """Whether it is the plain power cut of a node."""
+        """Whether this test is the plain power cut of a node."""
         return self.is_core and "power" in self.marks and bool(self.node or not self.guest)
 
     @property
     def function(self) -> str:
-        """Its id without the parameters."""
+        """The test's id without its parameters."""
         return self.id.partition("[")[0]
 
     @property
     def fault(self) -> tuple[str, str]:
-        """Tests with equal values share one injected fault."""
+        """The key of the injected fault. Tests with equal keys share one."""
         return (self.function, self.node) if self.node else (self.id, "")
 
 
@@ -103,18 +103,19 @@ def choose(
     """
     if concerns.only_moves:
         tests = [test for test in tests if MOVE in test.topics and test.guest in concerns.guests]
-    able = [test for test in tests if test.can_run]
-    must = dict(proofs)
-    for test, why in deciding(able, concerns).items():
-        must.setdefault(test, why)
+    runnable = [test for test in tests if test.can_run]
+    required = dict(proofs)
+    for test, why in deciding(runnable, concerns).items():
+        required.setdefault(test, why)
     chosen: dict[Candidate, str] = {}
     late: dict[Candidate, str] = {}
     faults: set[tuple[str, str]] = set()
-    for test, why in (*must.items(), *by_importance(able, concerns)):
+    for test, why in (*required.items(), *by_importance(runnable, concerns)):
         if test.fault in faults:
             continue
         faults.add(test.fault)
-        if test in must or test.is_own or test.seconds <= seconds or not chosen:
+        runs_in_any_case = test in required or test.is_own or not chosen
+        if runs_in_any_case or test.seconds <= seconds:
             chosen[test] = why
             seconds -= test.seconds
         else:
@@ -123,12 +124,12 @@ def choose(
     choice = Choice(
         _without_included(chosen),
         late,
-        others=[test for test in able if test.is_usual and test.fault not in faults],
+        others=[test for test in runnable if test.is_usual and test.fault not in faults],
         untestable=[*untestable(tests, concerns)],
         peers=concerns.peers,
         moves=[test.id for test in chosen if MOVE in test.topics and test.guest in moved],
     )
-    return replace(choice, deciding=[*dict.fromkeys(map(choice.running, must))])
+    return replace(choice, deciding=[*dict.fromkeys(map(choice.running, required))])
 
 
 def _without_included(chosen: Mapping[Candidate, str]) -> dict[Candidate, str]:
@@ -148,12 +149,12 @@ def deciding(tests: Sequence[Candidate], concerns: Concerns) -> dict[Candidate, 
     shipped = [test for test in tests if not test.is_own]
     best: dict[tuple[str, str, bool], tuple[Candidate, str]] = {}
     for concern in sorted(concerns.topics, key=lambda concern: concern.topic != MOVE):
-        for test, why in concerned(shipped, concern):
+        for test, why in tests_of_concern(shipped, concern):
             exhausts = "exhaustion" in test.marks and concern.topic in TOPICS
             if exhausts and test.topics[0] != concern.topic:
                 continue
-            guests = [test.guest] if test.guest in concern.guests else concern.guests or [""]
-            for guest in guests:
+            guests = [test.guest] if test.guest in concern.guests else concern.guests
+            for guest in guests or [""]:
                 best.setdefault((concern.topic, guest, exhausts), (test, why))
     cuts = [test for test in tests if test.is_cut]
     cuts.sort(key=lambda test: test.guest not in concerns.guests)
@@ -164,9 +165,9 @@ def deciding(tests: Sequence[Candidate], concerns: Concerns) -> dict[Candidate, 
 
 
 def untestable(tests: Sequence[Candidate], concerns: Concerns) -> Iterator[Row]:
-    """Yield each setting without a test, and each main test that the change itself rules out.
+    """Yield a row for each topic without a test, and each main test that the change rules out.
 
-    It may bring another one for the same topic, as live migration does for a move.
+    The change may bring another test for the same topic, as live migration does for a move.
     """
     old = [test for test in tests if test.could_run]
     gained_topics = {
@@ -184,10 +185,11 @@ def untestable(tests: Sequence[Candidate], concerns: Concerns) -> Iterator[Row]:
     covered = {topic for test in tests if test.can_run or test in lost for topic in test.topics}
     for concern in concerns.topics:
         if concern.needed_by and concern.topic not in covered:
-            yield _without_test(concern)
+            yield _row_of_untested_topic(concern)
 
 
-def _without_test(concern: Concern) -> Row:
+def _row_of_untested_topic(concern: Concern) -> Row:
+    """Return the unknown row of a `concern` that no test of this cluster meets."""
     kind = f"that {FAULTS[concern.topic]}" if concern.topic in FAULTS else f"of {concern.topic}"
     why, fix = f"no test {kind} fits this cluster", ""
     if concern.topic == INSIDE:
@@ -198,25 +200,30 @@ def _without_test(concern: Concern) -> Row:
 
 
 def by_importance(tests: Sequence[Candidate], concerns: Concerns) -> Reasons:
-    """Yield the tests that follow those that decide, with their reasons."""
+    """Yield the `tests` that follow the deciding ones, the most important first, with reasons."""
     of_project = [test for test in tests if test.is_own]
     yield from ((test, OWN) for test in of_project if test.is_usual and not test.topics)
     broad = [*concerns.topics, *(concern.broad for concern in concerns.topics)]
-    yield from _in_turn(concerned(of_project, concern) for concern in broad)
+    yield from _in_turn(tests_of_concern(of_project, concern) for concern in broad)
     yield from ((test, OWN) for test in of_project if test.is_usual and concerns.blind)
     core = [test for test in tests if test.is_core]
     yield from ((test, CORE) for test in core if test.node or test.is_cut)
-    yield from ((test, CORE) for test in core if _is_for(test, concerns.guests[:1]))
-    yield from _in_turn(concerned(tests, concern.broad) for concern in concerns.topics)
+    yield from ((test, CORE) for test in core if _is_for_guests(test, concerns.guests[:1]))
+    yield from _in_turn(tests_of_concern(tests, concern.broad) for concern in concerns.topics)
     if concerns.blind:
         for topic in TOPICS:
-            yield from islice(concerned(tests, Concern(topic, [ANYTHING])), 1)
+            yield from islice(tests_of_concern(tests, Concern(topic, [ANYTHING])), 1)
 
 
-def concerned(tests: Sequence[Candidate], concern: Concern) -> Reasons:
-    """Yield the tests of a topic. A function gets its second turn after the first of each other."""
+def tests_of_concern(tests: Sequence[Candidate], concern: Concern) -> Reasons:
+    """Yield the `tests` for `concern`, the best first, each with its reason.
+
+    A function gets its second turn after the first of each other one.
+    """
     of_topic = [
-        test for test in tests if concern.topic in test.topics and _is_for(test, concern.guests)
+        test
+        for test in tests
+        if concern.topic in test.topics and _is_for_guests(test, concern.guests)
     ]
     turns, seen = {}, Counter[tuple[str, str]]()
     for test in of_topic:
@@ -232,9 +239,11 @@ def concerned(tests: Sequence[Candidate], concern: Concern) -> Reasons:
     return ((test, why) for test in sorted(of_topic, key=rank))
 
 
-def _is_for(test: Candidate, guests: Sequence[str]) -> bool:
+def _is_for_guests(test: Candidate, guests: Sequence[str]) -> bool:
+    """Return whether `test` is for one of `guests`. If either has none, any usual test is."""
     return test.guest in guests if guests and test.guest else test.is_usual
 
 
 def _in_turn(topics: Iterable[Reasons]) -> Reasons:
+    """Yield the first test of each of `topics`, then the second of each, and so on."""
     return filter(None, chain.from_iterable(zip_longest(*topics)))

@@ -14,7 +14,7 @@ from quorate.fixtures.stack.configuration import configuration_of
 from quorate.fixtures.stack.templating import Unbuilt
 from quorate.gate import checked
 from quorate.gate.choice import Candidate
-from quorate.gate.parts import of_plans
+from quorate.gate.parts import rows_of_plans
 from quorate.gate.plan_files import files_of
 from quorate.gate.topics import FAULTS, INSIDE, TOPICS
 from quorate.lab.capsule import Capsule
@@ -41,7 +41,7 @@ ONLY_COLLECTS = (
     "-pno:unraisableexception",
 )
 OF_A_LAB = {"lab", "living_cluster", "bare_machines"}
-"""Fixtures."""
+"""The fixtures of a test that needs a lab."""
 CHANGING = {"trial", "cluster"}
 """Fixtures of a test that changes the cluster, so that it is restored."""
 
@@ -52,7 +52,7 @@ class Collecting:
     config: pytest.Config
 
     def __init__(self, start: Launch, words: Sequence[str], request: RunRequest) -> None:
-        """Let pytest collect, as for any test. `printed` has what it said."""
+        """Let pytest collect, as for any test. `printed` has its output."""
         self.start = start
         self.items: Sequence[pytest.Item] = ()
         with request.passed() as asked, redirect_stdout(io.StringIO()) as printed:
@@ -65,12 +65,12 @@ class Collecting:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_collection(self, session: pytest.Session) -> bool | None:
-        """Keep the options."""
+        """Keep pytest's options, before it collects."""
         self.config = session.config
         return None
 
     def pytest_collection_finish(self, session: pytest.Session) -> None:
-        """Keep the tests."""
+        """Keep the tests that pytest has collected."""
         self.items = session.items
 
     @property
@@ -101,7 +101,7 @@ class Collecting:
         included = included_tests(self.items)
         for item in self.items:
             marks, guest = frozenset(mark.name for mark in item.iter_markers()), guest_of(item)
-            topics = _arguments(item, "concerns")
+            topics = _mark_arguments(item, "concerns")
             for wrong in (topic for topic in topics if topic not in TOPICS | FAULTS):
                 way_out = f"write some of {', '.join(TOPICS)}"
                 raise InputError(f"{item.nodeid}: concerns {wrong!r}: unknown, {way_out}")
@@ -128,23 +128,27 @@ class Collecting:
             marks.add("returns")
         changes_cluster = not CHANGING.isdisjoint(getattr(item, "fixturenames", ()))
         has_fault = changes_cluster and _can_run(item, estimate.topology)
-        topics = _arguments(item, "concerns")
+        topics = _mark_arguments(item, "concerns")
         return estimate.test_s(item.nodeid, marks, topics, has_fault=has_fault)
 
     def plan_rows(self, sides: Sides) -> list[Row]:
         """Return the check and the parts of a change of the plan."""
-        old, new = map(self._files, (sides.unchanged, sides.changed))
-        return [*(checked.of_check(compare(new, old)) if old != new else ()), *of_plans(sides)]
+        old, new = map(self._files_of_plan, (sides.unchanged, sides.changed))
+        return [
+            *(checked.rows_of_check(compare(new, old)) if old != new else ()),
+            *rows_of_plans(sides),
+        ]
 
     def limit_rows(self, sides: Sides) -> list[Row]:
         """Return what a change would do to the limits."""
-        return [*checked.of_limits(sides, self.settings.objectives)]
+        return [*checked.rows_of_limits(sides, self.settings.objectives)]
 
-    def _files(self, plan: Plan) -> Files:
-        own = configuration_of(Unbuilt(plan, plan.timings.kvm))
-        cib = own.cib({"dc-version": PACEMAKER[plan.release]})
+    def _files_of_plan(self, plan: Plan) -> Files:
+        """Return the files that the lab would load for `plan`, so that the check can read them."""
+        configuration = configuration_of(Unbuilt(plan, plan.timings.kvm))
+        cib = configuration.cib({"dc-version": PACEMAKER[plan.release]})
         is_9 = any(volume.diskless for volume in plan.volumes.values())
-        return files_of(plan, cib, own.corosync, own.drbd(is_9))
+        return files_of(plan, cib, configuration.corosync, configuration.drbd(is_9))
 
     def second_lab(self, purpose: str) -> State:
         """Return a lab for another cluster, beside the one that the options name."""
@@ -166,16 +170,17 @@ def take_down(*labs: State) -> None:
 
 def _can_run(item: pytest.Item, topology: Topology) -> bool:
     """Return whether a cluster with `topology` has all that the test `item` needs."""
-    return all(has(topology, feature) for feature in _arguments(item, "needs"))
+    return all(has(topology, feature) for feature in _mark_arguments(item, "needs"))
 
 
 def _is_sample(item: pytest.Item) -> bool:
-    """The test that `quorate init` writes repeats a shipped power cut, until it is edited."""
+    """Return whether `item` is the unedited test of `quorate init`, which repeats a shipped one."""
     sample = (SUITES.parent / "examples/project/test_my_cluster.py").read_text()
     if not (isinstance(item, pytest.Function) and f"def {item.originalname}(" in sample):
         return False
     return inspect.getsource(item.function) in sample
 
 
-def _arguments(item: pytest.Item, mark: str) -> tuple[str, ...]:
+def _mark_arguments(item: pytest.Item, mark: str) -> tuple[str, ...]:
+    """Return the arguments of each `mark` that the test `item` has."""
     return tuple(word for marker in item.iter_markers(mark) for word in marker.args)

@@ -10,10 +10,10 @@ from quorate.gate.settings import (
     Changed,
     Setting,
     Table,
-    differing,
     differing_files,
+    differing_settings,
     names_in,
-    of_plan,
+    settings_of_plan,
 )
 from quorate.gate.topics import INSIDE, MOVE, Use, use_of
 from quorate.plan.plan import Plan
@@ -53,13 +53,13 @@ class Concern:
 
     @property
     def broad(self) -> Concern:
-        """The same for all faults of its topic."""
+        """This concern for all faults of its topic, as `ping` for `ping.lan`."""
         return replace(self, topic=self.topic.partition(".")[0])
 
 
 @dataclass(frozen=True)
 class Concerns:
-    """All of a change."""
+    """All that a change concerns."""
 
     topics: list[Concern]
     blind: list[str]
@@ -70,7 +70,7 @@ class Concerns:
     @property
     def only_moves(self) -> bool:
         """Whether the change leaves the cluster as it was, so that no other fault can tell more."""
-        return [one.topic for one in self.topics] == [MOVE] and not self.blind
+        return [concern.topic for concern in self.topics] == [MOVE] and not self.blind
 
     @property
     def guests(self) -> list[str]:
@@ -79,71 +79,93 @@ class Concerns:
 
 
 def concerns_of(sides: Sides, moved: Sequence[str] = ()) -> Concerns:
-    """Compare both sides of a change. It may also move some resources by hand."""
-    plan, old, changed = sides.changed, sides.unchanged.guests, changed_settings(sides)
-    new = [name for name in plan.guests if name not in old]
-    known = _guests_by_name(plan) | _guests_by_name(sides.unchanged)
-    found: dict[str, Concern] = {}
-    for topic in OF_A_NEW_GUEST if new else ():
-        what = [f"the new VM {name}" for name in new]
-        found[topic] = Concern(topic, what, [*new], [*what])
-    if guests := [guest for name in moved for guest in known.get(name, ())]:
-        found[MOVE] = Concern(MOVE, what := [f"the move of {named(moved)}"], guests, what)
-    alike: dict[tuple[str, ...], list[str]] = {}
+    """Return what the change between `sides` concerns. It also moves the resources `moved`."""
+    plan, old_vms, changed = sides.changed, sides.unchanged.guests, changed_settings(sides)
+    new_vms = [name for name in plan.guests if name not in old_vms]
+    guests_by_name = _guests_by_name(plan) | _guests_by_name(sides.unchanged)
+    by_topic: dict[str, Concern] = {}
+    if new_vms:
+        what = [f"the new VM {name}" for name in new_vms]
+        for topic in OF_A_NEW_GUEST:
+            by_topic[topic] = Concern(topic, [*what], [*new_vms], [*what])
+    if guests := [guest for name in moved for guest in guests_by_name.get(name, ())]:
+        what = [f"the move of {named(moved)}"]
+        by_topic[MOVE] = Concern(MOVE, what, guests, what)
+
+    guests_of_like_edits: dict[tuple[str, ...], list[str]] = {}
     for setting, (was, now) in changed.items():
         names = names_in(setting, was + now)
-        guests = [guest for name in names for guest in known.get(name, ())]
-        is_own = setting.area in OF_A_VM and setting.name != "resource"
-        if is_blind(setting) or (guests and {*guests} <= {*new} and not is_own):
+        guests = [guest for name in names for guest in guests_by_name.get(name, ())]
+        is_setting_of_vm = setting.area in OF_A_VM and setting.name != "resource"
+        only_adds_a_vm = guests and {*guests} <= {*new_vms} and not is_setting_of_vm
+        if is_blind(setting) or only_adds_a_vm:
             continue
-        for place, topic in enumerate(_use(plan, setting, was, now).topics.split()):
-            found.setdefault(topic, Concern(topic)).what.append(str(setting))
-            found[topic].needed_by += [] if place else [str(setting)]
-            alike.setdefault((topic, setting.name.rpartition(".")[2], *now), []).extend(guests)
-    for (topic, *_), guests in alike.items():
+        for place, topic in enumerate(_use_in_plan(plan, setting, was, now).topics.split()):
+            concern = by_topic.setdefault(topic, Concern(topic))
+            concern.what.append(str(setting))
+            if place == 0:
+                concern.needed_by.append(str(setting))
+            edit = topic, setting.name.rpartition(".")[2], *now
+            guests_of_like_edits.setdefault(edit, []).extend(guests)
+    for (topic, *_), guests in guests_of_like_edits.items():
         if not {*guests} >= {*plan.guests}:
-            own = (guest for guest in (*found[topic].guests, *guests) if guest in plan.guests)
-            found[topic].guests = [*dict.fromkeys(own)]
-    homes = {guest.prefers: guest.name for guest in reversed(old.values())}
-    peers = {name: homes.get(plan.guests[name].prefers, next(iter(old))) for name in new}
-    keys = (one.name for one in changed if is_blind(one))
-    blind = [*acts(sides), *("packages" if re.match(PACKAGES, key) else key for key in keys)]
-    return Concerns([*found.values()], [*dict.fromkeys(blind)], peers)
+            concerned = dict.fromkeys([*by_topic[topic].guests, *guests])
+            by_topic[topic].guests = [guest for guest in concerned if guest in plan.guests]
+
+    first_at_home = {guest.prefers: guest.name for guest in reversed(old_vms.values())}
+    peers = {vm: first_at_home.get(plan.guests[vm].prefers, next(iter(old_vms))) for vm in new_vms}
+    return Concerns([*by_topic.values()], _blind_parts(sides, changed), peers)
 
 
-def _use(plan: Plan, setting: Setting, was: list[str], now: list[str]) -> Use:
+def _blind_parts(sides: Sides, changed: Changed) -> list[str]:
+    """Return the parts of a change that may concern anything, as `packages` or `a script`."""
+    keys = [setting.name for setting in changed if is_blind(setting)]
+    of_settings = ["packages" if re.match(PACKAGES, key) else key for key in keys]
+    return [*dict.fromkeys([*upgrades_and_scripts(sides), *of_settings])]
+
+
+def _use_in_plan(plan: Plan, setting: Setting, was: list[str], now: list[str]) -> Use:
+    """Return how the tests meet `setting`, also if it is of a fence device or the user's VM."""
     if setting.name == f"guests.{plan.own_vm}.memory_mib":
         return Use(f"{INSIDE} memory")
     is_of_device = plan.topology.fencing.devices.keys() & {*names_in(setting, was + now)}
-    return (
-        Use("fencing") if is_of_device and setting.area != "stonith" else use_of(setting, was, now)
-    )
+    if is_of_device and setting.area != "stonith":
+        return Use("fencing")
+    return use_of(setting, was, now)
 
 
 def changed_settings(sides: Sides) -> Changed:
-    """Return the settings that differ, with the values of both sides."""
-    plans = sides.unchanged, sides.changed
-    found, skipped = differing(*(of_plan(one.model_dump(mode="json")) for one in plans)), NO_SETTING
-    if sides.unchanged.twin.digest != sides.changed.twin.digest:
+    """Return the settings that differ between `sides`, with the values of both."""
+    old, new = sides.unchanged, sides.changed
+    changed = differing_settings(
+        settings_of_plan(old.model_dump(mode="json")), settings_of_plan(new.model_dump(mode="json"))
+    )
+    skipped = NO_SETTING
+    if old.twin.digest != new.twin.digest:
         skipped += f"|{FROM_FILES}"
-        found |= differing_files(*map(_files, plans))
-        found |= differing(*map(_wrapper, plans))
-    is_real = (key for key in found if not (key.area == "plan" and re.match(skipped, key.name)))
-    return {key: found[key] for key in is_real}
+        changed |= differing_files(_site_of_twin(old), _site_of_twin(new))
+        changed |= differing_settings(_wrapper_as_setting(old), _wrapper_as_setting(new))
+    return {
+        setting: values
+        for setting, values in changed.items()
+        if not (setting.area == "plan" and re.match(skipped, setting.name))
+    }
 
 
-def _files(plan: Plan) -> Site:
+def _site_of_twin(plan: Plan) -> Site:
+    """Return the site that the files of the twin `plan` describe. Without a twin, it is empty."""
     names = (CIB, COROSYNC, DRBD) if plan.twin else ()
     return read_back({name: plan.twin.text(name) for name in names})
 
 
-def _wrapper(plan: Plan) -> Table:
+def _wrapper_as_setting(plan: Plan) -> Table:
+    """Return the digest of the twin's fence-peer wrapper as a setting, if it has one."""
     text = plan.twin.text(WRAPPER) if plan.twin.wrapper_on else ""
     return {Setting("drbd", "", f"wrapper {WRAPPER}"): [digest(text)]} if text else {}
 
 
-def acts(sides: Sides) -> Iterator[str]:
-    """Yield what the changes do beside their settings."""
+def upgrades_and_scripts(sides: Sides) -> Iterator[str]:
+    """Yield what the changes of `sides` do beside their settings: upgrades and scripts."""
     for change in sides.changes:
         if change.upgrade or change.sources:
             yield f"packages ({named(change.upgrade or [*change.sources])})"
@@ -158,16 +180,18 @@ def is_blind(setting: Setting) -> bool:
 
 def _guests_by_name(plan: Plan) -> dict[str, list[str]]:
     """Return the guests for which a resource, a volume, a node or a fence device stands."""
-    found: dict[str, list[str]] = {}
-    primitives = {one.get("id"): one for one in plan.twin.configured("resources//primitive")}
+    guests: dict[str, list[str]] = {}
+    primitives = {xml.get("id"): xml for xml in plan.twin.configured("resources//primitive")}
     for guest in plan.guests.values():
-        own = (primitives[name] for name in guest.resources if name in primitives)
-        above = (str(one.get("id")) for part in own for one in part.iterancestors("clone", "group"))
-        for name in {guest.name, guest.volume, *guest.resources, *above} - {""}:
-            found.setdefault(name, []).append(guest.name)
+        names = {guest.name, guest.volume, *guest.resources}
+        for resource in primitives.keys() & guest.resources:
+            parents = primitives[resource].iterancestors("clone", "group")
+            names.update(str(parent.get("id")) for parent in parents)
+        for name in names - {""}:
+            guests.setdefault(name, []).append(guest.name)
     for node in plan.data_nodes:
-        at_home = [one.name for one in plan.guests.values() if one.prefers == node.name]
-        found[node.name] = at_home[:1]
+        at_home = [guest.name for guest in plan.guests.values() if guest.prefers == node.name]
+        guests[node.name] = at_home[:1]
     for name, device in plan.topology.fencing.devices.items():
-        found[name] = [guest for node in device.targets for guest in found.get(node, ())]
-    return found
+        guests[name] = [guest for node in device.targets for guest in guests.get(node, ())]
+    return guests

@@ -30,12 +30,13 @@ class Fixes:
     """The fixes in the folder of a change."""
 
     made: Sequence[Fix]
+    """The fixes that `quorate check --fixes` has made."""
     site: Site
     """The old cluster with only these. What else the change has, a person has edited."""
 
     @classmethod
     def of(cls, change: Path, old: Site) -> Self | None:
-        """Return None unless `change` is a folder with written fixes that `old` lacks.
+        """Return the written fixes in the folder `change`, or None if it has none that `old` lacks.
 
         Raises:
             InputError: they were written for other files.
@@ -54,28 +55,36 @@ class Fixes:
 
     def on_twin(self, sides: Sides) -> list[Fix]:
         """Return the fixes with only those edits that lead from the old twin to the new one."""
-        drbds = [one.name for one in read_back({DRBD: sides.unchanged.twin.text(DRBD)}).drbds]
-        narrowed = (
-            replace(fix, edits=tuple(one for e in fix.edits for one in _on_twin(e, sides, drbds)))
-            for fix in self.made
-        )
-        return [fix for fix in narrowed if fix.edits]
+        old_twin = read_back({DRBD: sides.unchanged.twin.text(DRBD)})
+        drbds = [drbd.name for drbd in old_twin.drbds]
+        fixes = []
+        for fix in self.made:
+            edits = (_edit_on_twin(edit, sides, drbds) for edit in fix.edits)
+            if fitting := tuple(edit for edit in edits if edit):
+                fixes.append(replace(fix, edits=fitting))
+        return fixes
 
 
-def _on_twin(edit: Edit, sides: Sides, drbds: Sequence[str]) -> Iterator[Edit]:
-    """A twin has other fence agents, fewer VMs, less memory, and its own services and LVM."""
+def _edit_on_twin(edit: Edit, sides: Sides, drbds: Sequence[str]) -> Edit | None:
+    """Return `edit` for the twin's nodes and `drbds`, or None if the twins do not differ so.
+
+    A twin has other fence agents, fewer VMs, less memory, and its own services and LVM.
+    """
     nodes = tuple(node for node in edit.nodes if node in sides.unchanged.topology.nodes)
     resources = tuple(name for name in edit.resources if name in drbds)
     if (edit.nodes and not nodes) or (edit.resources and not resources):
-        return
+        return None
     edit = replace(edit, nodes=nodes, resources=resources)
     with suppress(Stop):
-        both = [_values(plan, edit) for plan in (sides.unchanged, sides.changed)]
-        if edit.kind in ("file", "kernel") or both == [{compared(edit).old}, {compared(edit).new}]:
-            yield edit
+        in_twins = [_values_in_twin(plan, edit) for plan in (sides.unchanged, sides.changed)]
+        is_of_nodes = edit.kind in ("file", "kernel")
+        if is_of_nodes or in_twins == [{compared(edit).old}, {compared(edit).new}]:
+            return edit
+    return None
 
 
-def _values(plan: Plan, edit: Edit) -> set[str]:
+def _values_in_twin(plan: Plan, edit: Edit) -> set[str]:
+    """Return the values that the setting of `edit` has in the files of the twin `plan`."""
     if edit.kind in IN_CIB:
         return {cib.value_in(etree.fromstring(plan.twin.text(CIB).encode()), edit)}
     name = {"drbd": DRBD, "corosync": COROSYNC}.get(edit.kind)

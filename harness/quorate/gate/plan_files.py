@@ -19,18 +19,19 @@ DISK = """<devices><disk><driver cache="{0.cache}" error_policy="{0.error_policy
 def files_of(plan: Plan, cib: str, corosync: str, drbd: dict[str, str]) -> Files:
     """Return the files that the lab loads, with the real sizes of all VMs and nodes."""
     root = etree.fromstring(cib.encode())
-    for one in root.iter("primitive"):
-        if one.get("id") in plan.twin.others_mib:
-            one.attrib.update({"provider": "heartbeat", "type": "VirtualDomain"})
+    for primitive in root.iter("primitive"):
+        if primitive.get("id") in plan.twin.others_mib:
+            primitive.attrib.update({"provider": "heartbeat", "type": "VirtualDomain"})
     sources = [
         Source(CIB, "cib", etree.tostring(root, encoding="unicode")),
         Source(COROSYNC, "corosync", corosync),
         *(Source(name, "drbd", text) for name, text in drbd.items() if text),
     ]
-    return Files("the plan", [*sources, *_machines(plan)])
+    return Files("the plan", [*sources, *_files_of_machines(plan)])
 
 
-def _machines(plan: Plan) -> Iterator[Source]:
+def _files_of_machines(plan: Plan) -> Iterator[Source]:
+    """Yield a definition for each VM of `plan`, a meminfo for each node, and SBD's settings."""
     for vm in plan.vms:
         disk = plan.disk_of(vm)
         path = disk.path(storage_of(plan.topology).device_of(plan.volumes[vm.volume]), vm.name)

@@ -52,7 +52,7 @@ class Request:
 
     @cached_property
     def accepted(self) -> list[Risk]:
-        """Those names as risks, and the accepted risks of the project and of the cluster."""
+        """The accepted risks: of `--accept`, of the project and of the cluster."""
         return accepted_risks(self.accepts, Path.cwd(), *self.against, Path(self.change))
 
     @property

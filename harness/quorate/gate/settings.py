@@ -56,25 +56,26 @@ class Edit(NamedTuple):
     """The same for each VM that gets the same change. One that is booted stands for the others."""
 
 
-def on_nodes(
+def differences_by_node(
     old: Mapping[str, Collection[str]], new: Mapping[str, Collection[str]]
 ) -> Iterator[tuple[str, list[str], list[str]]]:
     """Yield " on NODE", or "" for all nodes, with the values that went and came there."""
-    nodes: dict[tuple[tuple[str, ...], ...], list[str]] = {}
+    on_any_node = [value for values in old.values() for value in values]
+    nodes_by_edit: dict[tuple[tuple[str, ...], ...], list[str]] = {}
     for node, now in new.items():
-        was = old.get(node, [value for own in old.values() for value in own])
-        went, came = (
-            [*dict.fromkeys(x for x in a if x not in b)] for a, b in ((was, now), (now, was))
-        )
-        nodes.setdefault((tuple(went), tuple(came)), []).append(node)
-    for (gone, added), own in nodes.items():
-        if gone or added:
-            yield f" on {named(own)}" if len(nodes) > 1 else "", [*gone], [*added]
+        was = old.get(node, on_any_node)
+        gone = tuple(value for value in dict.fromkeys(was) if value not in now)
+        came = tuple(value for value in dict.fromkeys(now) if value not in was)
+        nodes_by_edit.setdefault((gone, came), []).append(node)
+    for (gone, came), nodes in nodes_by_edit.items():
+        if gone or came:
+            where = f" on {named(nodes)}" if len(nodes_by_edit) > 1 else ""
+            yield where, [*gone], [*came]
 
 
 def differing_files(old: Site, new: Site) -> Changed:
     """Return the settings that differ. Of a new VM, only those that no old one has are news."""
-    before, owners = of_files(old), names_of(old)
+    before, owners = settings_of_site(old), names_of(old)
     usual = {(key.area, key.name, value) for key, values in before.items() for value in values}
 
     def is_usual(key: Setting, values: list[str]) -> bool:
@@ -84,15 +85,16 @@ def differing_files(old: Site, new: Site) -> Changed:
     added = names_of(new) - owners
     return {
         key: (was, now)
-        for key, (was, now) in differing(before, of_files(new)).items()
+        for key, (was, now) in differing_settings(before, settings_of_site(new)).items()
         if key.owner not in added or key.name == "resource" or not is_usual(key, now)
     }
 
 
 def names_of(site: Site) -> set[str]:
     """Return the names of the resources of Pacemaker and DRBD."""
-    ids = (one.get("id", "") for one in site.cib.root.iter("primitive", "clone", "master", "group"))
-    return {*ids, *(one.name for one in site.drbds)}
+    resources = site.cib.root.iter("primitive", "clone", "master", "group")
+    ids = (element.get("id", "") for element in resources)
+    return {*ids, *(drbd.name for drbd in site.drbds)}
 
 
 def names_in(setting: Setting, values: list[str]) -> list[str]:
@@ -102,62 +104,67 @@ def names_in(setting: Setting, values: list[str]) -> list[str]:
     return re.findall(r"(?:^| )(?:rsc|with-rsc|first|then|resource) (\S+)", " ".join(values))
 
 
-def differing(old: Table, new: Table) -> Changed:
+def differing_settings(old: Table, new: Table) -> Changed:
     """Return the settings that came, went or changed. Addresses that change places count too."""
 
     def values(table: Table, key: Setting) -> list[str]:
-        own = [*dict.fromkeys(table.get(key, []))]
-        return own if key.area in ("corosync", "drbd") else sorted(own)
+        distinct = [*dict.fromkeys(table.get(key, []))]
+        return distinct if key.area in ("corosync", "drbd") else sorted(distinct)
 
     both = {key: (values(old, key), values(new, key)) for key in new | old}
     return {
         key: (was, now)
         for key, (was, now) in both.items()
-        if _meaning(key, was) != _meaning(key, now)
+        if _comparable_values(key, was) != _comparable_values(key, now)
     }
 
 
-def _meaning(key: Setting, values: list[str]) -> list[str]:
+def _comparable_values(key: Setting, values: list[str]) -> list[str]:
     """Return `values` with each time of Pacemaker in seconds. An interval of 0 is none."""
     if key.area in ("plan", "corosync", "drbd") or not re.search("(interval|timeout)$", key.name):
         return values
-    own = (TIME.sub(lambda time: f"{seconds_in(time[0]):g}", value) for value in values)
-    return sorted(one for one in own if one != "0" or not key.name.endswith(" interval"))
+    in_seconds = (TIME.sub(lambda time: f"{seconds_in(time[0]):g}", value) for value in values)
+    return sorted(
+        value for value in in_seconds if value != "0" or not key.name.endswith(" interval")
+    )
 
 
-def of_plan(values: Mapping[str, object], within: str = "") -> Table:
-    """Return the keys of a plan. The owner is the node, the guest or the volume."""
-    found: Table = {}
+def settings_of_plan(values: Mapping[str, object], within: str = "") -> Table:
+    """Return the nested `values` of a plan as settings. An owner is a node, a VM or a volume."""
+    table: Table = {}
     for name, value in values.items():
         key = within + name
         if isinstance(value, Mapping):
-            found |= of_plan(value, f"{key}.")
+            table |= settings_of_plan(value, f"{key}.")
         else:
             kind, *rest = key.removeprefix("twin.").split(".")
             has_owner = kind in ("nodes", "guests", "volumes", "disks") and rest
-            found[Setting("plan", rest[0] if has_owner else "", key)] = [str(value)]
-    return found
+            table[Setting("plan", rest[0] if has_owner else "", key)] = [str(value)]
+    return table
 
 
-def of_files(site: Site) -> Table:
-    """Return the settings of Pacemaker, Corosync and DRBD."""
-    found: Table = {}
-    files = (one for source in site.files.of("corosync", "drbd") for one in _of_sections(source))
-    for setting, value in (*_of_cib(site.cib.root), *files):
-        found.setdefault(setting, []).append(value)
-    return found
+def settings_of_site(site: Site) -> Table:
+    """Return all settings of Pacemaker, Corosync and DRBD that `site` has."""
+    pairs = [*_settings_in_cib(site.cib.root)]
+    for source in site.files.of("corosync", "drbd"):
+        pairs += _settings_in_file(source)
+    table: Table = {}
+    for setting, value in pairs:
+        table.setdefault(setting, []).append(value)
+    return table
 
 
 def by_node(site: Site, setting: Setting) -> dict[str, list[str]]:
     """Return the values of a setting in each node's files of Corosync or DRBD."""
-    found: dict[str, list[str]] = {}
+    values_by_node: dict[str, list[str]] = {}
     for source in site.files.of(setting.area):
-        values = (value for key, value in _of_sections(source) if key == setting)
-        found.setdefault(site.owner_of(source.name), []).extend(values)
-    return found
+        values = (value for key, value in _settings_in_file(source) if key == setting)
+        values_by_node.setdefault(site.owner_of(source.name), []).extend(values)
+    return values_by_node
 
 
-def _of_sections(source: Source) -> Iterator[tuple[Setting, str]]:
+def _settings_in_file(source: Source) -> Iterator[tuple[Setting, str]]:
+    """Yield each setting of a file of Corosync or DRBD, with its value."""
     for within, entry in sections.parse(source, []).walk():
         words = within.split()
         if not entry.is_section and source.kind == "drbd":
@@ -167,34 +174,53 @@ def _of_sections(source: Source) -> Iterator[tuple[Setting, str]]:
             yield Setting("corosync", "", ".".join([*words, entry.name])), entry.value
 
 
-def _of_cib(root: Element) -> Iterator[tuple[Setting, str]]:
+def _settings_in_cib(root: Element) -> Iterator[tuple[Setting, str]]:
+    """Yield each setting of the CIB `root`, with its value. A constraint counts as one."""
     for pair in root.iterfind("configuration//nvpair"):
-        rule = "".join(map(_text, pair.iterfind("../rule")))
-        yield Setting(*_owner(pair), pair.get("name", "")), pair.get("value", "") + rule
+        rule = "".join(map(_element_in_words, pair.iterfind("../rule")))
+        yield Setting(*_area_and_owner(pair), pair.get("name", "")), pair.get("value", "") + rule
     for op in root.iterfind("configuration//op"):
         for name in {*map(str, op.attrib)} - {"name", "role", *UNSAID}:
             value = f"{op.get('role', '')} {op.get(name)}".strip()
-            yield Setting(*_owner(op), f"{op.get('name')} {name}"), value
-    for one in root.iterfind("configuration/resources//primitive"):
-        within = " ".join(str(above.get("id")) for above in one.iterancestors(*OWNERS))
-        place = len([*one.itersiblings("primitive", preceding=True)]) if within else ""
-        yield Setting(*_owner(one), "resource"), f"{one.get('type')} {within} {place}".strip()
-        yield Setting(*_owner(one), "agent"), f"{one.get('class')} {one.get('provider', '')}"
-    for one in root.iterfind("configuration/*/*"):
-        if one.tag in ("alert", "tag", "bundle", "template") or str(one.tag).startswith("acl_"):
-            yield Setting(str(one.tag), one.get("id", ""), str(one.tag)), _text(one)
+            yield Setting(*_area_and_owner(op), f"{op.get('name')} {name}"), value
+    for primitive in root.iterfind("configuration/resources//primitive"):
+        within = " ".join(str(above.get("id")) for above in primitive.iterancestors(*OWNERS))
+        place = len([*primitive.itersiblings("primitive", preceding=True)]) if within else ""
+        yield (
+            Setting(*_area_and_owner(primitive), "resource"),
+            f"{primitive.get('type')} {within} {place}".strip(),
+        )
+        yield (
+            Setting(*_area_and_owner(primitive), "agent"),
+            f"{primitive.get('class')} {primitive.get('provider', '')}",
+        )
+    for element in root.iterfind("configuration/*/*"):
+        if element.tag in ("alert", "tag", "bundle", "template") or str(element.tag).startswith(
+            "acl_"
+        ):
+            yield (
+                Setting(str(element.tag), element.get("id", ""), str(element.tag)),
+                _element_in_words(element),
+            )
     for constraint in root.iterfind("configuration/constraints/*"):
         kind = str(constraint.tag).removeprefix("rsc_")
-        yield Setting("constraint", "", f"{kind} {constraint.get('id')}"), _text(constraint)
+        yield (
+            Setting("constraint", "", f"{kind} {constraint.get('id')}"),
+            _element_in_words(constraint),
+        )
     for level in root.iterfind("configuration/fencing-topology/*"):
-        yield Setting("stonith", level.get("target", ""), "fencing level"), _text(level)
+        yield Setting("stonith", level.get("target", ""), "fencing level"), _element_in_words(level)
 
 
-def _owner(element: Element) -> tuple[str, str]:
+def _area_and_owner(element: Element) -> tuple[str, str]:
     """Return the area and the owner of an element. A clone has the area of its resource."""
-    owner = next((one for one in (element, *element.iterancestors()) if one.tag in OWNERS), None)
-    if owner is None or str(owner.tag).endswith("defaults"):
-        return "property" if owner is None else str(owner.tag), ""
+    owner = next(
+        (parent for parent in (element, *element.iterancestors()) if parent.tag in OWNERS), None
+    )
+    if owner is None:
+        return "property", ""
+    if str(owner.tag).endswith("defaults"):
+        return str(owner.tag), ""
     if owner.tag in ("node", "alert"):
         return str(owner.tag), owner.get("uname", "") or owner.get("id", "")
     agent = next(owner.iter("primitive"), owner)
@@ -203,9 +229,11 @@ def _owner(element: Element) -> tuple[str, str]:
     return area, owner.get("id", "")
 
 
-def _text(element: Element) -> str:
-    """Return all that an element says. Only the id of a resource says something."""
-    pairs = (sorted(one.attrib.items()) for one in element.iter())
-    said = [f"{name!s} {value!s}" for own in pairs for name, value in own if name not in UNSAID]
-    members = element.iter("resource_ref", "obj_ref")
-    return " ".join([*said, *(f"resource {one.get('id')}" for one in members)])
+def _element_in_words(element: Element) -> str:
+    """Return all attributes in and below `element` as words. Of ids, only a resource's counts."""
+    words = []
+    for part in element.iter():
+        attributes = sorted(part.attrib.items())
+        words += [f"{name!s} {value!s}" for name, value in attributes if name not in UNSAID]
+    words += [f"resource {member.get('id')}" for member in element.iter("resource_ref", "obj_ref")]
+    return " ".join(words)

@@ -142,10 +142,12 @@ def use_of(setting: Setting, was: Sequence[str], now: Sequence[str]) -> Use:
 
 def _trend(name: str, was: Sequence[str], now: Sequence[str]) -> str:
     """Return " lower" or " higher" for a time or a number that both sides have."""
-    old, new = (
-        sum(seconds_in(one.rpartition(" ")[2], 0) for one in side or [DEFAULTS.get(name, "")])
-        for side in (was, now)
-    )
+
+    def total(values: Sequence[str]) -> float:
+        stated = values or [DEFAULTS.get(name, "")]
+        return sum(seconds_in(value.rpartition(" ")[2], 0) for value in stated)
+
+    old, new = total(was), total(now)
     if not (old and new) or old == new:
         return ""
     return " lower" if new < old else " higher"

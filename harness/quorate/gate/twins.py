@@ -62,7 +62,7 @@ class Twins:
 
     @property
     def sides(self) -> Sides:
-        """Their plans, without the options of a run."""
+        """The plans of both twins, without the options of a run."""
         return Sides((), load(self.folders[0]), load(self.folders[-1]), is_built=True)
 
 
@@ -78,9 +78,9 @@ def _write_twin(twin: Made, files_name: str, twins: Path, entries: Entries) -> P
     return place
 
 
-def of_difference(
+def rows_and_twins(
     difference: Difference,
-    real: Sequence[str],
+    booted: Sequence[str],
     reports: Path,
     plan: Path | None = None,
     fixed: Site | None = None,
@@ -92,32 +92,35 @@ def of_difference(
     Raises:
         InputError: there can be no twin, and the check does not say what is wrong.
     """
-    old, new, rows = difference.old.site, difference.new.site, [*checked.of_check(difference)]
+    old, new = difference.old.site, difference.new.site
+    rows = [*checked.rows_of_check(difference)]
     # The check has let `new` start from the state of `old`. A twin starts by itself.
     new_by_itself = Site(new.files, read=new.read)
     try:
-        twins = Twins.of((old, new_by_itself), real, reports, plan, difference.old)
+        twins = Twins.of((old, new_by_itself), booted, reports, plan, difference.old)
     except InputError as error:
         if isinstance(error, UnknownGuest) or not any(row.is_open for row in rows):
             raise
-        return [
-            *rows,
-            Row("twin", Standing.UNKNOWN, str(error)),
-            *parts.of_sites(fixed or old, new, None),
-        ], None
-    sides, moved = twins.sides, parts.moved(old, new)
-    twins = replace(twins, moved=[one.id for name in moved for one in new.cib.members(name)])
-    rows += map(_row_of_move, moved)
-    found, differ = [*parts.of_sites(fixed or old, new, sides)], bool(changed_settings(sides))
-    if fixed and not found:  # a survivor needs more only because its VMs now fail over
-        rows = [replace(r, standing=Standing.NOT_WORSE) if r.name == MEMORY else r for r in rows]
-    if not (fixed or (found := found or [*parts.of_plans(sides)])):
+        rows.append(Row("twin", Standing.UNKNOWN, str(error)))
+        return [*rows, *parts.rows_of_sites(fixed or old, new, None)], None
+
+    sides, moves = twins.sides, parts.moves_by_hand(old, new)
+    twins = replace(twins, moved=[member.id for name in moves for member in new.cib.members(name)])
+    rows += map(_row_of_move, moves)
+    part_rows = [*parts.rows_of_sites(fixed or old, new, sides)]
+    if fixed and not part_rows:  # a survivor needs more only because its VMs now fail over
+        rows = [
+            replace(row, standing=Standing.NOT_WORSE) if row.name == MEMORY else row for row in rows
+        ]
+    elif not part_rows:
         why = "both versions are the same in all that Quorate reads; name the edited files"
-        found = [Row("change", Standing.UNKNOWN, why)]
-    return [*rows, *found, *checked.of_promises(sides)], twins if differ or moved else None
+        part_rows = [*parts.rows_of_plans(sides)] or [Row("change", Standing.UNKNOWN, why)]
+    can_be_tested = changed_settings(sides) or moves
+    return [*rows, *part_rows, *checked.rows_of_promises(sides)], twins if can_be_tested else None
 
 
 def _row_of_move(resource: str) -> Row:
+    """Return the row of a `resource` that the change moves by hand."""
     event = "moved by hand, with the outage of a move"
     text = f"when applied: {event}: {resource}"
     return Row(row_name("moves", resource), Standing.NOT_WORSE, text, event=event, subject=resource)

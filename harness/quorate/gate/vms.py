@@ -42,21 +42,24 @@ class Lineup:
 
     @classmethod
     def of(cls, site: Site) -> Self:
-        """Return those of `site`. There are none if it can have no twin; `make` then says why."""
+        """Return the VMs of `site`. There are none if it can have no twin; `make` says why."""
         try:
             site = with_host_names(site, Notes())
             if site.failed or any(reasons_to_refuse(site)):
                 return cls()
             cold = prepared(site, with_state=False) if has_state(site) else None
             running = (settle(site, cold) if cold else present(site)).running
-            vms = {one.name: _vm(one, running) for one in bootable_workloads(site)[0]}
+            vms = {
+                workload.name: _vm_of_workload(workload, running)
+                for workload in bootable_workloads(site)[0]
+            }
             return cls(vms, most_vms(site), len(data_nodes(site)) > 2) if vms else cls()
         except Refused, tools.Failed:
             return cls()
 
     @property
     def fits(self) -> bool:
-        """Whether a twin can boot them all."""
+        """Whether a twin can boot all VMs."""
         return len(self.vms) <= self.most
 
     def owners(self, names: Iterable[str]) -> list[str]:
@@ -68,7 +71,7 @@ class Lineup:
         """Return `vms`, the first VM in `order` of each node that has none, and all services."""
         booted = {*vms}
         for name in order or self.vms:
-            homes = {vm.home for one, vm in self.vms.items() if one in booted}
+            homes = {vm.home for other, vm in self.vms.items() if other in booted}
             is_needed = self.fits and (self.vms[name].is_service or self.needs_all)
             if is_needed or self.vms[name].home not in homes:
                 booted.add(name)
@@ -77,13 +80,14 @@ class Lineup:
     def first(self, wanted: Iterable[str]) -> list[str]:
         """Return as many VMs as fit: one on each node, `wanted` in its order, and then others."""
         order = [name for name in dict.fromkeys([*wanted, *self.vms]) if name in self.vms]
-        each = self.with_one_on_each_node((), order)
-        return sorted(order, key=lambda name: name not in each)[: self.most]
+        one_per_node = self.with_one_on_each_node((), order)
+        return sorted(order, key=lambda name: name not in one_per_node)[: self.most]
 
 
-def _vm(workload: Workload, running: dict[str, list[str]]) -> Vm:
+def _vm_of_workload(workload: Workload, running: dict[str, list[str]]) -> Vm:
+    """Return the home and the names of `workload`. `running` has the nodes of each resource."""
     members = (workload.owner, *workload.storage, *getattr(workload.service, "members", ()))
-    names = {name for one in members for name in (one.id, one.top)}
+    names = {name for member in members for name in (member.id, member.top)}
     names |= {workload.name, workload.domain, workload.volume}
     home = "".join(running.get(workload.owner.id, ())[:1])
     return Vm(home, frozenset(names - {""}), is_service=not workload.domain)
@@ -98,14 +102,16 @@ def concerned_vms(
     """
     alike: dict[object, list[str]] = {}
     for setting, (was, now) in differing_files(old, new).items():
-        alike.setdefault((setting.area, setting.name, *now * by_value), []).extend(
-            names_in(setting, was + now)
-        )
+        values = tuple(now) if by_value else ()
+        names = names_in(setting, was + now)
+        alike.setdefault((setting.area, setting.name, *values), []).extend(names)
     for edit in definitions.edits(old, new, None):
         if edit.name[1] in definitions.IN_A_TWIN:
             alike.setdefault(edit.like or edit.label, []).append(str(edit.name[0]))
     groups = [vms for names in alike.values() if (vms := lineup.owners(names))]
-    moved = (one.id for name in parts.moved(old, new) for one in new.cib.members(name))
+    moved = (
+        member.id for name in parts.moves_by_hand(old, new) for member in new.cib.members(name)
+    )
     return [
         *([name] for name in lineup.owners(moved)),
         *(vms for vms in groups if len(vms) < len(lineup.vms)),
@@ -121,11 +127,12 @@ def few_vms(sites: Sequence[Site], text: str, *, by_value: bool) -> tuple[list[s
     lineups = [*map(Lineup.of, sites)]
     old, new = lineups[0], lineups[-1]
     groups = [[name] for name in new.vms if name not in old.vms]
-    groups += (
-        concerned_vms(sites[0], sites[1], new, by_value=by_value) if old.vms and sites[1:] else ()
-    )
+    if old.vms and len(sites) > 1:
+        groups += concerned_vms(sites[0], sites[1], new, by_value=by_value)
     groups += ([name] for name in new.owners(re.findall(r"\w[\w-]*", text)))
-    for wanted in ({name for vms in groups for name in vms}, {vms[0] for vms in groups}):
+    all_concerned = {name for vms in groups for name in vms}
+    one_of_each_group = {vms[0] for vms in groups}
+    for wanted in (all_concerned, one_of_each_group):
         booted = new.with_one_on_each_node(old.with_one_on_each_node(wanted))
         if len(booted) <= new.most:
             break
@@ -133,4 +140,5 @@ def few_vms(sites: Sequence[Site], text: str, *, by_value: bool) -> tuple[list[s
         booted = {*new.first(vms[0] for vms in groups)}
     if not (old.vms and new.vms):
         return [], False
-    return sorted(booted), old.fits and new.fits and not booted >= {*new.vms}
+    has_others = old.fits and new.fits and not booted >= {*new.vms}
+    return sorted(booted), has_others

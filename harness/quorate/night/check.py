@@ -29,13 +29,15 @@ def check_night(
     rows, edits = list[Row](), list[Row]()
     for night, found_files in ((good, old), (tonight, new)) if tonight.files else ():
         if night and night.files and not found_files:
-            rows.append(checked.incomplete(f"{files.FOLDER}/{night.files} is missing or damaged"))
+            rows.append(
+                checked.incomplete_row(f"{files.FOLDER}/{night.files} is missing or damaged")
+            )
     mistakes = [*_mistakes(check(new))] if new else []
     if not old:
         rows += mistakes
     elif new and new != old:
-        rows += checked.of_check(found := compare(new, old))
-        edits += parts.of_sites(found.old.site, found.new.site, sides)
+        rows += checked.rows_of_check(found := compare(new, old))
+        edits += parts.rows_of_sites(found.old.site, found.new.site, sides)
     told = {row.name for row in rows if row.standing is not Standing.NOT_WORSE}
     rows += (replace(row, accepted_by=EARLIER) for row in mistakes if row.name not in told)
     rows += edits or (project.plan_rows(sides) if sides else [])
@@ -47,7 +49,7 @@ def check_night(
 
 def _mistakes(found: Checked) -> Iterator[Row]:
     """Yield each error of the check, and each loss of a node that the cluster cannot bear."""
-    yield from checked.of_first_check(found)
+    yield from checked.rows_of_first_check(found)
     for error in (error for error in found.of("error") if not error.rule.is_unread):
         rule, first = error.rule, error.remarks[0]
         standing = Standing.UNKNOWN if rule.about == "reading" else Standing.WORSE

@@ -8,7 +8,7 @@ from quorate.compare.comparison import compare as table
 from quorate.gate import checked
 from quorate.gate.concerns import concerns_of
 from quorate.gate.settings import differing_files
-from quorate.gate.twins import of_difference
+from quorate.gate.twins import rows_and_twins
 from quorate.judge.limits import DEFAULT
 from quorate.site.check.check import clusters
 from quorate.site.check.compare import compare
@@ -40,7 +40,7 @@ def gate(tmp_path):
     def rows_of(*edits, vms=VMS, both=()):
         old = company(tmp_path / "old", VMS, *both, node_gib=32)
         new = company(tmp_path / "new", vms, *both, *edits, node_gib=32)
-        return of_difference(compare(*clusters([new]), *clusters([old])), (), tmp_path)
+        return rows_and_twins(compare(*clusters([new]), *clusters([old])), (), tmp_path)
 
     return rows_of
 
@@ -161,7 +161,7 @@ def test_a_larger_maximum_of_a_vm_is_unknown_on_nodes_of_unknown_size(tmp_path):
     balloon = "shop.xml", "</memory>", "</memory><currentMemory unit='GiB'>8</currentMemory>"
     old = company(tmp_path / "old", VMS, balloon)
     new = company(tmp_path / "new", VMS | {"shop": 16}, balloon)
-    texts = open_texts(checked.of_check(compare(*clusters([new]), *clusters([old]))))
+    texts = open_texts(checked.rows_of_check(compare(*clusters([new]), *clusters([old]))))
     assert "a survivor needs 20 GiB, and has an unknown size" in texts["forecast:memory"]
 
 
@@ -169,7 +169,7 @@ def test_a_worse_forecast_names_two_losses_and_counts_the_others(tmp_path):
     bans = [("crm.txt", f"-prefers vm-{vm} 50: east", f"-ban vm-{vm} -inf: west") for vm in "ace"]
     vms = dict.fromkeys("abcde", 1)
     old, new = company(tmp_path / "old", vms), company(tmp_path / "new", vms, *bans)
-    texts = open_texts(checked.of_check(compare(*clusters([new]), *clusters([old]))))
+    texts = open_texts(checked.rows_of_check(compare(*clusters([new]), *clusters([old]))))
     assert texts["forecast:power"] == (
         "If east loses power now: Down (a-ban rules out west): vm-a, "
         "Down (c-ban rules out west): vm-c and 1 more"
@@ -216,7 +216,7 @@ def test_a_dropped_promise_is_worse_though_another_vm_never_had_it(gate):
     ],
 )
 def test_each_widened_limit_is_worse(gate, edit, words):
-    rows = [row for row in checked.of_limits(gate(edit)[1].sides, DEFAULT) if row.is_open]
+    rows = [row for row in checked.rows_of_limits(gate(edit)[1].sides, DEFAULT) if row.is_open]
     assert [words in row.text for row in rows] == [True] * bool(words)
     assert all(row.fix.startswith("keep the old timers") for row in rows)
 
@@ -237,7 +237,9 @@ def test_a_warning_that_was_an_error_is_not_new(tmp_path):
     [site] = clusters([company(tmp_path, VMS)])
     same = compare(site, site)
     graver = [replace(one, rule=replace(one.rule, severity="error")) for one in same.old.findings]
-    rows = [*checked.of_check(replace(same, new=same.old, old=replace(same.old, findings=graver)))]
+    rows = [
+        *checked.rows_of_check(replace(same, new=same.old, old=replace(same.old, findings=graver)))
+    ]
     warnings = [row for row in rows if row.text.startswith("new warning")]
     assert {row.is_open for row in warnings} == {False}
 
@@ -259,7 +261,7 @@ def test_a_constraint_is_shown_whole(gate):
 def test_a_script_has_rows_for_a_move_and_for_a_command_that_is_not_followed(tmp_path):
     old = company(tmp_path / "old", VMS)
     (script := tmp_path / "a.sh").write_text("pcs resource move vm-shop west\nsysctl -w a.b=1\n")
-    rows, _ = of_difference(compare(*clusters([old, script]), *clusters([old])), (), tmp_path)
+    rows, _ = rows_and_twins(compare(*clusters([old, script]), *clusters([old])), (), tmp_path)
     texts = {row.name: row.text for row in rows}
     assert texts["part:vm-shop:move"] == "vm-shop is moved to west"
     assert texts["part:a.sh:2"].endswith("(sysctl); not tested, because a twin does not run it")
@@ -272,7 +274,7 @@ def test_a_first_ping_rule_widens_no_limit(gate):
         "location shop-connected vm-shop rule -inf: not_defined pingd or pingd lte 0\nproperty"
     )
     sides = gate(("crm.txt", "property", ping))[1].sides
-    assert not open_texts(checked.of_limits(sides, DEFAULT))
+    assert not open_texts(checked.rows_of_limits(sides, DEFAULT))
 
 
 @pytest.mark.parametrize(("policy", "is_open"), [("requisite", True), ("optional", False)])

@@ -6,7 +6,7 @@ from quorate.build.sides import sides_of
 from quorate.changes.change import load_change
 from quorate.errors import InputError
 from quorate.fixtures.stack import guests
-from quorate.gate.parts import of_plans
+from quorate.gate.parts import rows_of_plans
 from quorate.plan.load import load
 from quorate.plan.sizes import OWN_MIB, Sizes
 from quorate.site.twin import overrides
@@ -130,7 +130,7 @@ def test_beside_an_image_only_the_memory_of_that_vm_is_tested(twin, vm, is_unkno
     def read(changes, _=None):
         return load(twin, settings=[f"guests.mail.{key}" for key in keys], changes=changes)
 
-    [row] = of_plans(sides_of([load_change(f"guests.{vm}.memory_mib=1024")], read))
+    [row] = rows_of_plans(sides_of([load_change(f"guests.{vm}.memory_mib=1024")], read))
     assert row.is_open is is_unknown
     assert ("only the memory of mail is real" in row.text) is is_unknown
 

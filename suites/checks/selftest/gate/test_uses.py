@@ -8,7 +8,7 @@ from quorate.compare.one_test import short_name
 from quorate.gate.choice import deciding
 from quorate.gate.concerns import NO_SETTING, Concern, Concerns, is_blind
 from quorate.gate.gating import Gating
-from quorate.gate.settings import AREAS, Setting, of_plan
+from quorate.gate.settings import AREAS, Setting, settings_of_plan
 from quorate.gate.topics import FAULTS, INSIDE, NO_FAULT, QUICKER, SETTINGS, TOPICS, Use, use_of
 from quorate.plan.load import load
 from quorate.site.rules import options
@@ -26,7 +26,7 @@ OF_OPERATIONS = "interval timeout start-delay on-fail interval-origin enabled ro
 
 
 def known_settings():
-    for one in of_plan(load().model_dump(mode="json")):
+    for one in settings_of_plan(load().model_dump(mode="json")):
         is_repeated = re.search(r"shop|bravo|arbiter", one.name)
         if not (re.match(NO_SETTING, one.name) or is_blind(one) or is_repeated):
             yield one

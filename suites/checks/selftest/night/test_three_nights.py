@@ -59,7 +59,7 @@ class Project:
         return (test for test in TESTS if test.id in self.ids)
 
     def plan_rows(self, sides):
-        return [*parts.of_plans(sides)]
+        return [*parts.rows_of_plans(sides)]
 
     def limit_rows(self, _):
         return []

@@ -10,7 +10,7 @@ from quorate.changes.change import load_change
 from quorate.errors import InputError, Unsupported
 from quorate.gate.choice import Candidate, untestable
 from quorate.gate.concerns import concerns_of
-from quorate.gate.parts import of_plans
+from quorate.gate.parts import rows_of_plans
 from quorate.gate.twins import Twins
 from quorate.judge import limits
 from quorate.night.clusters import keep
@@ -164,7 +164,7 @@ def test_a_gate_builds_another_size_or_image(twin, setting):
     change = load_change(f"guests.mail.{setting}")
     sides = sides_of([change], lambda changes, _=None: load(twin, changes=changes))
     assert sides.is_built
-    assert not any(row.is_open for row in of_plans(sides))
+    assert not any(row.is_open for row in rows_of_plans(sides))
     assert "own-vm" in [one.topic for one in concerns_of(sides).topics]
 
 

@@ -3,7 +3,7 @@
 import pytest
 from lxml import etree
 from quorate.fixtures import real_memory
-from quorate.gate.checked import of_check
+from quorate.gate.checked import rows_of_check
 from quorate.plan.sizes import Sizes
 from quorate.report import site_check
 from quorate.report.site_words import conclusion, event, outcome
@@ -189,7 +189,7 @@ def test_the_next_vm_fits_and_a_larger_one_does_not(ram_mib):
 )
 def test_the_gate_says_what_a_survivor_has_left(tmp_path, vm_mib, standing, words):
     larger = edited(tmp_path, f"crm.txt | hv_memory=4096 | hv_memory={vm_mib}")
-    rows = of_check(compare(*clusters([larger]), *clusters([EXAMPLE])))
+    rows = rows_of_check(compare(*clusters([larger]), *clusters([EXAMPLE])))
     assert {row.standing.name for row in rows if words in row.text} == {standing}
 
 
