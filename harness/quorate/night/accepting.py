@@ -85,6 +85,7 @@ def _check_acceptable(run: Path, failed: Mapping[str, Judgement], terms: Risk) -
 
 
 def _fails_without_test(row: Row) -> bool:
+    """Return whether `row` is open and worse, and comes from the check instead of a test."""
     return row.is_open and row.standing is Standing.WORSE and not row.test
 
 

@@ -59,9 +59,9 @@ def answer_night(plan: NightPlan, statuses: Mapping[str, int]) -> NightAnswer:
     in_turn = [*plan.order, *(test for test in plan.absent if test.is_usual and test.can_run)]
     ids = [test.id for test in in_turn] if request.hours.fit_s < inf else []
     history = History(request.reports, night.began, ids)
-    context = _context(plan, night, history)
+    context = _context_of_night(plan, night, history)
     rows = context.table(history)
-    status = _status(history, statuses, rows) or (Exit.INVALID if context.stale else Exit.OK)
+    status = _exit_status(history, statuses, rows) or (Exit.INVALID if context.stale else Exit.OK)
     is_decided = not (context.stale or answer(accepting(context.rows, request.accepted)))
     is_sound = status in (Exit.OK, Exit.OUT_OF_TIME) and is_decided and bool(history.last)
     left_out = _uncovered_earlier_tests(plan, night, history) if is_sound else []
@@ -69,10 +69,13 @@ def answer_night(plan: NightPlan, statuses: Mapping[str, int]) -> NightAnswer:
     all_problems = list(problems(history, statuses))
     if night.untested:
         all_problems.append(night.untested)
-    return NightAnswer(status, night, history, context, all_problems, list(_notes(plan, left_out)))
+    return NightAnswer(
+        status, night, history, context, all_problems, list(_further_notes(plan, left_out))
+    )
 
 
-def _context(plan: NightPlan, night: nights.Night, history: History) -> NightContext:
+def _context_of_night(plan: NightPlan, night: nights.Night, history: History) -> NightContext:
+    """Return what is known of the cluster of `night`: its changes, its rows, and the blames."""
     reports, accepted = plan.request.reports, plan.request.accepted
     stale = list(night.silent)
     if night.untested:
@@ -116,10 +119,13 @@ def _uncovered_earlier_tests(plan: NightPlan, night: nights.Night, history: Hist
     return [test for test in earlier if test not in covered]
 
 
-def _notes(plan: NightPlan, left_out: Sequence[str]) -> Iterator[str]:
+def _further_notes(plan: NightPlan, left_out: Sequence[str]) -> Iterator[str]:
+    """Yield the summary's lines about damaged files, tests `left_out`, waiting VMs and updates."""
     reports = plan.request.reports
-    kept = (str(cluster.file) for cluster in clusters.all_kept(reports) if not cluster.is_whole)
-    for file in (*damaged_files(reports), *kept):
+    damaged_clusters = (
+        str(cluster.file) for cluster in clusters.all_kept(reports) if not cluster.is_whole
+    )
+    for file in (*damaged_files(reports), *damaged_clusters):
         yield f"Damaged, and left out of the history: {file}. Restore it, or delete its folder."
     if left_out:
         why = f"its selection leaves out {counted(len(left_out), 'test')} of earlier nights"
@@ -171,7 +177,7 @@ def problems(history: History, statuses: Mapping[str, int]) -> Iterator[str]:
             yield f"{part}: {PROBLEMS.get(status, f'exit status {status}')}"
 
 
-def _status(history: History, statuses: Mapping[str, int], rows: Sequence[Row]) -> int:
+def _exit_status(history: History, statuses: Mapping[str, int], rows: Sequence[Row]) -> int:
     """Return the answer of the table, unless a part of the night has ended in another way."""
     bad_ends = set()
     for part, status in statuses.items():

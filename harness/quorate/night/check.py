@@ -2,7 +2,9 @@
 
 from collections.abc import Iterator
 from dataclasses import replace
+from pathlib import Path
 
+from quorate.build.sides import Sides
 from quorate.gate import checked, parts
 from quorate.night import clusters, files
 from quorate.night.inputs import Request
@@ -23,34 +25,46 @@ def check_night(
     """Return the rows against the last good night, and the older cluster whose limits hold."""
     reports = request.reports
     good = last_good(reports, tonight.began) if project.is_here else None
-    kept = clusters.by_name(reports, good.cluster) if good else None
-    sides = clusters.sides(kept, project.sides.unchanged) if kept else None
-    old, new = (files.by_name(reports, one.files) if one else None for one in (good, tonight))
-    rows, edits = list[Row](), list[Row]()
-    for night, found_files in ((good, old), (tonight, new)) if tonight.files else ():
-        if night and night.files and not found_files:
-            rows.append(
-                checked.incomplete_row(f"{files.FOLDER}/{night.files} is missing or damaged")
-            )
-    mistakes = [*_mistakes(check(new))] if new else []
+    good_cluster = clusters.by_name(reports, good.cluster) if good else None
+    sides = clusters.sides(good_cluster, project.sides.unchanged) if good_cluster else None
+    rows, part_rows = _check_files(reports, good, tonight, sides)
+    rows += part_rows or (project.plan_rows(sides) if sides else [])
+
+    of_limits = clusters.by_name(reports, limits_after(reports, good)) if good else None
+    limit_rows = []
+    if of_limits:
+        limit_rows = project.limit_rows(replace(project.sides, limits_of=of_limits.plan))
+    old_limits_hold = limit_rows and not risk.accepting(request.accepted, checked.LIMITS)
+    return accepting([*rows, *limit_rows], request.accepted), of_limits if old_limits_hold else None
+
+
+def _check_files(
+    reports: Path, good: Night | None, tonight: Night, sides: Sides | None
+) -> tuple[list[Row], list[Row]]:
+    """Return the rows of the check of tonight's files, and a row for each edit since `good`."""
+    old = files.by_name(reports, good.files) if good else None
+    new = files.by_name(reports, tonight.files)
+    rows, part_rows = list[Row](), list[Row]()
+    for night, stored in ((good, old), (tonight, new)):
+        if tonight.files and night and night.files and not stored:
+            why = f"{files.FOLDER}/{night.files} is missing or damaged"
+            rows.append(checked.incomplete_row(why))
+    mistakes = [*_rows_of_mistakes(check(new))] if new else []
     if not old:
         rows += mistakes
     elif new and new != old:
-        rows += checked.rows_of_check(found := compare(new, old))
-        edits += parts.rows_of_sites(found.old.site, found.new.site, sides)
-    told = {row.name for row in rows if row.standing is not Standing.NOT_WORSE}
-    rows += (replace(row, accepted_by=EARLIER) for row in mistakes if row.name not in told)
-    rows += edits or (project.plan_rows(sides) if sides else [])
-    whose = clusters.by_name(reports, limits_after(reports, good)) if good else None
-    limits = project.limit_rows(replace(project.sides, limits_of=whose.plan)) if whose else []
-    holds = limits and not risk.accepting(request.accepted, checked.LIMITS)
-    return accepting([*rows, *limits], request.accepted), whose if holds else None
+        difference = compare(new, old)
+        rows += checked.rows_of_check(difference)
+        part_rows += parts.rows_of_sites(difference.old.site, difference.new.site, sides)
+    reported = {row.name for row in rows if row.standing is not Standing.NOT_WORSE}
+    rows += (replace(row, accepted_by=EARLIER) for row in mistakes if row.name not in reported)
+    return rows, part_rows
 
 
-def _mistakes(found: Checked) -> Iterator[Row]:
+def _rows_of_mistakes(result: Checked) -> Iterator[Row]:
     """Yield each error of the check, and each loss of a node that the cluster cannot bear."""
-    yield from checked.rows_of_first_check(found)
-    for error in (error for error in found.of("error") if not error.rule.is_unread):
+    yield from checked.rows_of_first_check(result)
+    for error in (error for error in result.of("error") if not error.rule.is_unread):
         rule, first = error.rule, error.remarks[0]
         standing = Standing.UNKNOWN if rule.about == "reading" else Standing.WORSE
         text = f"error of the check: {rule.title} {first.text}"

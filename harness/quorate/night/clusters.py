@@ -30,7 +30,7 @@ class Kept:
 
     @property
     def file(self) -> Path:
-        """The whole plan."""
+        """The file with the whole plan."""
         return self.folder / PLAN
 
     @property
@@ -40,7 +40,7 @@ class Kept:
 
     @property
     def is_whole(self) -> bool:
-        """Whether its file is there, and can be read."""
+        """Whether the file of the plan is there, and can be read."""
         try:
             return bool(read_values(self.file))
         except InputError:
@@ -48,25 +48,25 @@ class Kept:
 
     @cached_property
     def plan(self) -> Plan:
-        """The plan that its file has."""
+        """The plan, as read from `file`."""
         return load(self.file)
 
     @property
     def versions(self) -> Mapping[str, str]:
-        """The packages of its nodes; none if its image was never built."""
-        return found.tested if (found := read_versions(self.folder)) else {}
+        """The packages of the nodes; none if the image was never built."""
+        return stored.tested if (stored := read_versions(self.folder)) else {}
 
 
 def by_name(reports: Path, name: str) -> Kept | None:
     """Return a cluster by its name, if it is still there and whole."""
-    found = Kept(reports / FOLDER / name)
-    return found if name and found.is_whole else None
+    cluster = Kept(reports / FOLDER / name)
+    return cluster if name and cluster.is_whole else None
 
 
 def before(reports: Path, night: Night) -> Kept | None:
     """Return the cluster of the night before."""
-    earlier = (one for one in all_runs(reports).values() if one.began < night.began)
-    names = [one.cluster for one in earlier if one.cluster and not one.proves]
+    earlier = (other for other in all_runs(reports).values() if other.began < night.began)
+    names = [other.cluster for other in earlier if other.cluster and not other.proves]
     return by_name(reports, names[-1]) if names else None
 
 
@@ -78,7 +78,8 @@ def keep(reports: Path, plan: Plan, image: str, versions: Mapping[str, str]) -> 
     """
     content = f"{plan.build_digest} {image} {sorted(versions.items())}"
     name = hashlib.sha256(content.encode()).hexdigest()[:12]
-    (folder := reports / FOLDER / name).mkdir(parents=True, exist_ok=True)
+    folder = reports / FOLDER / name
+    folder.mkdir(parents=True, exist_ok=True)
     for file in (*plan.twin.files, OBJECTIVES) if plan.twin else ():
         if Path(plan.twin.folder, file).is_file():
             write_bytes(folder / file, Path(plan.twin.folder, file).read_bytes())
@@ -105,7 +106,9 @@ def remove_others(reports: Path, names: Collection[str]) -> None:
 
 def changes(old: Kept, new: Kept) -> Changes:
     """Return the settings and the packages that differ, those of the stack first."""
-    packages = sorted(_packages(old, new.versions), key=lambda one: not STACK.fullmatch(one.name))
+    packages = sorted(
+        _changed_packages(old, new.versions), key=lambda package: not STACK.fullmatch(package.name)
+    )
     if old.image != new.image and not (old.versions and new.versions):  # one was never built
         packages.append(Package("unknown ones, from the image", old.image, new.image))
     return Changes(sorted({*map(str, changed_settings(sides(old, new.plan)))}), packages)
@@ -115,9 +118,9 @@ def concerns(old: Kept | None, plan: Plan, versions: Mapping[str, str]) -> Conce
     """Return what the differences between a kept cluster and that of a plan concern."""
     if old is None:
         return Concerns([], [])
-    found = concerns_of(sides(old, plan))
-    has_packages = any(_packages(old, versions))
-    return replace(found, blind=[*found.blind, "packages"]) if has_packages else found
+    of_plans = concerns_of(sides(old, plan))
+    has_packages = any(_changed_packages(old, versions))
+    return replace(of_plans, blind=[*of_plans.blind, "packages"]) if has_packages else of_plans
 
 
 def sides(old: Kept, plan: Plan) -> Sides:
@@ -125,8 +128,11 @@ def sides(old: Kept, plan: Plan) -> Sides:
     return Sides((), old.plan, plan.model_copy(update={"sources": {}}), is_built=True)
 
 
-def _packages(old: Kept, versions: Mapping[str, str]) -> Iterator[Package]:
+def _changed_packages(old: Kept, versions: Mapping[str, str]) -> Iterator[Package]:
+    """Yield each package whose version differs from `old`; none if a side has no versions."""
     was, now = dict(old.versions), dict(versions)
-    for name in sorted(was | now) if was and now else ():
+    if not (was and now):
+        return
+    for name in sorted(was | now):
         if was.get(name) != now.get(name):
             yield Package(name, was.get(name, ""), now.get(name, ""))

@@ -16,11 +16,9 @@ _FILES = TypeAdapter(Files)
 
 
 def keep(reports: Path, files: Files) -> str:
-    """Store them in one file, and return its name."""
-    sources, states = (
-        [replace(one, text=masked(one.text)) for one in own]
-        for own in (files.sources, files.states)
-    )
+    """Store `files` without their secrets in one file below `reports`, and return its name."""
+    sources = [replace(source, text=masked(source.text)) for source in files.sources]
+    states = [replace(state, text=masked(state.text)) for state in files.states]
     data = _FILES.dump_json(replace(files, sources=sources, states=states))
     name = f"{hashlib.sha256(data).hexdigest()[:12]}.json"
     (reports / FOLDER).mkdir(mode=0o700, exist_ok=True)

@@ -55,6 +55,7 @@ def _counts(history: History, context: NightContext) -> Iterator[str]:
 
 
 def _is_open_log_line(row: Row) -> bool:
+    """Return whether `row` is a new error in a log that nobody has accepted."""
     return row.is_open and row.name.startswith("log:")
 
 

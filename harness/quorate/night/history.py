@@ -67,6 +67,7 @@ class History:
         return {began: self._results_of(began) for began in self._runs}
 
     def _results_of(self, began: datetime) -> dict[str, Point]:
+        """Return the results of the night that `began` then. Each night is read once."""
         if began not in self._read_nights:
             self._read_nights[began] = self._points(self._runs[began])
         return self._read_nights[began]
@@ -86,6 +87,7 @@ class History:
         return earlier_nights + accepted_runs
 
     def _with_tonights_timers(self, results: dict[str, Point]) -> dict[str, Point]:
+        """Return those `results` whose runs had the same kind of timers as tonight's."""
         are_longer = any(map(had_longer_timers, self.runs))
         runs = {point.run for point in results.values()}
         alike = {run for run in runs if had_longer_timers(run) == are_longer}
@@ -145,11 +147,16 @@ class History:
 
     def forget_removed(self) -> None:
         """Leave out the nights whose runs are gone."""
-        kept = {night.began for run, night in self._of_run.items() if run.exists()} | {self.began}
-        self.nights = {began: results for began, results in self.nights.items() if began in kept}
-        self._runs = {began: runs for began, runs in self._runs.items() if began in kept}
+        remaining = {night.began for run, night in self._of_run.items() if run.exists()} | {
+            self.began
+        }
+        self.nights = {
+            began: results for began, results in self.nights.items() if began in remaining
+        }
+        self._runs = {began: runs for began, runs in self._runs.items() if began in remaining}
 
     def _points(self, runs: Iterable[Path]) -> dict[str, Point]:
+        """Return the results of `runs`, under the ids that their tests have tonight."""
         return by_current_ids(points(runs), self.last)
 
     def before(self, test: str) -> Point | None:
@@ -174,6 +181,7 @@ class History:
         return [test for test in self.having(verdict) if not self._was_as_tonight(test)]
 
     def _was_as_tonight(self, test: str) -> bool:
+        """Return whether `test` had tonight's verdict before, and breaks no more now."""
         verdict = self.last[test].verdict
         of_nights = [
             older.results[test]
@@ -244,6 +252,7 @@ class History:
         return {self._of_run[run].cluster for run in self.runs} - {""}
 
     def _is_on_good_cluster(self) -> bool:
+        """Return whether a good or an accepted night has had tonight's cluster."""
         return any(
             night.cluster in self._tonights_clusters
             for run, night in self._of_run.items()
@@ -357,14 +366,17 @@ class History:
 
 
 def _is_newly_slow(outage: Slower) -> bool:
+    """Return whether `outage` has grown by both `SLOWER` and `SLOWER_S`."""
     return outage.after_s > max(SLOWER * outage.before_s, outage.before_s + SLOWER_S)
 
 
 def _by_plain_name(results: dict[str, Point]) -> dict[str, list[Judgement]]:
+    """Return the judgements of `results` by their test's plain name, so repeats come together."""
     return by_test({test: point.judged} for test, point in results.items())
 
 
 def _passes(results: Iterable[Judgement]) -> list[Judgement]:
+    """Return the green ones of `results`."""
     return [judged for judged in results if judged.verdict.is_green]
 
 
@@ -380,11 +392,12 @@ def valid_results(reports: Path, cluster: str) -> dict[str, Point]:
 
 def last_judged(reports: Path, since: datetime | None = None) -> dict[str, datetime]:
     """Return the last night in which each test was judged, of those from `since` on."""
-    return {
-        test: began
-        for began, runs in nights(reports).items()
-        if not since or began >= since
-        for run in runs
-        for test, judged in read_run(run).verdicts.items()
-        if judged.verdict is not Verdict.INVALID
-    }
+    last_nights: dict[str, datetime] = {}
+    for began, runs in nights(reports).items():
+        if since and began < since:
+            continue
+        for run in runs:
+            verdicts = read_run(run).verdicts
+            judged = (test for test in verdicts if verdicts[test].verdict is not Verdict.INVALID)
+            last_nights |= dict.fromkeys(judged, began)
+    return last_nights

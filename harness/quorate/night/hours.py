@@ -9,7 +9,7 @@ LAST_TEST_S, ENDING_S = 600, 60
 
 
 class Hours(NamedTuple):
-    """Both ends, in seconds since the epoch."""
+    """When `--until` and `--minutes` end the night, in seconds since the epoch."""
 
     end_s: float | None = None
     fit_s: float = inf
@@ -28,4 +28,5 @@ class Hours(NamedTuple):
         until_s = max(until_s - LAST_TEST_S, until_s / 2)
         fits_s = max(self.left_s - last_s, self.left_s / 2, 1)
         seconds = min(until_s, fits_s)
-        return [] if seconds == inf else [f"--session-timeout={seconds:.0f}"], fits_s < until_s
+        options = [] if seconds == inf else [f"--session-timeout={seconds:.0f}"]
+        return options, fits_s < until_s

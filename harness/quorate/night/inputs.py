@@ -46,4 +46,6 @@ class Request:
 
     def words(self, marks: str = "slow or not slow") -> list[str]:
         """Return the arguments with which pytest finds the night's tests."""
-        return [*([] if self.has_marks else ["-m", marks]), *self.arguments]
+        if self.has_marks:
+            return [*self.arguments]
+        return ["-m", marks, *self.arguments]

@@ -49,10 +49,12 @@ def _remove_old(today: Today) -> None:
     """Remove the clusters of removed nights, and each image but the last and the last good."""
     reports = today.reports
     runs, good = nights.all_runs(reports), nights.last_good(reports)
-    kept = [*filter(None, [today.keep(), clusters.by_name(reports, good.cluster if good else "")])]
+    needed = [today.keep()]
+    if good and (good_cluster := clusters.by_name(reports, good.cluster)):
+        needed.append(good_cluster)
     if today.image:
-        images = [one.image for one in clusters.all_kept(reports) if one.is_whole]
-        updates.remove(today.state, images, but=[one.image for one in kept])
+        images = [cluster.image for cluster in clusters.all_kept(reports) if cluster.is_whole]
+        updates.remove(today.state, images, but=[cluster.image for cluster in needed])
     files.remove_others(reports, {night.files for night in runs.values()})
     names = {name for night in runs.values() for name in (night.cluster, night.limits)}
-    clusters.remove_others(reports, names | {one.folder.name for one in kept})
+    clusters.remove_others(reports, names | {cluster.folder.name for cluster in needed})

@@ -82,6 +82,7 @@ def _with_last_failure(history: History, test: str) -> str:
 
 
 def _with_notes(test: str, *notes: str | None) -> str:
+    """Return `test` with those `notes` that are not empty, as `test (one; two)`."""
     text = "; ".join(note for note in notes if note)
     return f"{test} ({text})" if text else test
 

@@ -17,7 +17,7 @@ from quorate.night.inputs import PLUGIN, Request
 from quorate.night.listing import listing
 from quorate.night.morning import end_night
 from quorate.night.origin import Origin, begin_night
-from quorate.night.plan import NightPlan, ordered, plan_night
+from quorate.night.plan import NightPlan, plan_night, with_ordered_tests
 from quorate.night.project import Project
 from quorate.night.running import prove_night, run_night, run_tests
 from quorate.progress import reporter
@@ -40,7 +40,7 @@ def whole_night(
     `proves` are the options for `--prove`. An `exploration` takes the time that is left.
     """
     end_s = request.hours.end_s
-    with _alone(request.reports):
+    with _exclusive_lock(request.reports):
         night = begin_night(request, Origin.of(request))
         plan = plan_night(request, night, Project.of(start, request))
         for line in open_rows(plan.rows):
@@ -59,7 +59,7 @@ def list_tests(start: Launch, request: Request) -> tuple[int, list[str]]:
     if (origin := Origin.of(request)) and not origin.twin.exists():
         why = "the first nightly run makes it; to list tests before, write it with `quorate twin`"
         raise InputError(f"{origin.twin}: there is no twin yet; {why}")
-    plan = ordered(NightPlan(request, Night(), Project.of(start, request)))
+    plan = with_ordered_tests(NightPlan(request, Night(), Project.of(start, request)))
     asks_pytest = any(map(PYTESTS_LIST.fullmatch, request.arguments))
     asked = replace(request.of_pytest, chosen=[test.id for test in plan.first()])
     status = run_tests(request.words(), asked, None) if asks_pytest or not plan.order else Exit.OK
@@ -67,7 +67,12 @@ def list_tests(start: Launch, request: Request) -> tuple[int, list[str]]:
 
 
 @contextmanager
-def _alone(reports: Path) -> Iterator[None]:
+def _exclusive_lock(reports: Path) -> Iterator[None]:
+    """Keep other nightly runs out of `reports`.
+
+    Raises:
+        LabError: another one is there.
+    """
     reports.mkdir(exist_ok=True)
     with (reports / ".night.lock").open("w") as lock:
         try:

@@ -55,16 +55,17 @@ def in_order(
     served: dict[tuple[str, str], list[Candidate]] = {}
     for test in (test for test in tests if test.is_usual and test.node):
         served.setdefault(test.fault, []).append(replace(test, seconds=0))
-    return {
-        test: why
-        for first, why in faults.values()
-        for test in (first, *(one for one in served.get(first.fault, ()) if one.id != first.id))
-    }
+    order: dict[Candidate, str] = {}
+    for first, why in faults.values():
+        followers = [test for test in served.get(first.fault, ()) if test.id != first.id]
+        order |= dict.fromkeys([first, *followers], why)
+    return order
 
 
 def _by_urgency(
     tests: Sequence[Candidate], concerns: Concerns, past: Past, deciding: Sequence[Candidate]
 ) -> Reasons:
+    """Yield `tests` with each reason to run one, the most urgent first. A test may come twice."""
     usual = [test for test in tests if test.is_usual]
     quick = (test for test in usual if "slow" not in test.marks)
     yield from ((test, SMOKE) for test in quick if test.id.startswith("suites/smoke/"))
@@ -76,7 +77,7 @@ def _by_urgency(
     if concerns.topics or concerns.blind:
         concerned = by_importance([test for test in tests if test.can_run], concerns)
         yield from ((test, why) for test, why in concerned if test.id not in past.on_cluster)
-    yield from _due(usual, past)
+    yield from _overdue_tests(usual, past)
     yield from ((test, CORE) for test in usual if test.is_core)
     yield from ((test, OLD_RED) for test in tests if test.id in past.accepted)
     yield from ((test, CORE) for test in usual if "nightly" in test.marks)
@@ -87,12 +88,16 @@ def _by_urgency(
     yield from ((test, IN_TURN) for test in sorted(usual, key=turns.__getitem__))
 
 
-def _due(tests: Sequence[Candidate], past: Past) -> Reasons:
+def _overdue_tests(tests: Sequence[Candidate], past: Past) -> Reasons:
     """Yield the tests of the functions without a result of this week, the longest wait first."""
-    by_age = sorted(past.age_s.items(), key=lambda one: -one[1])
+    by_age = sorted(past.age_s.items(), key=lambda pair: -pair[1])
     last_s = {test.partition("[")[0]: age_s for test, age_s in by_age}
     ages_s = {test: last_s.get(test.function, inf) for test in tests}
-    for test in sorted(tests, key=lambda t: (-ages_s[t], not t.is_core, "nightly" not in t.marks)):
+
+    def rank(test: Candidate) -> tuple[float, bool, bool]:
+        return -ages_s[test], not test.is_core, "nightly" not in test.marks
+
+    for test in sorted(tests, key=rank):
         if ages_s[test] > WEEK.total_seconds():
             yield test, NEW if ages_s[test] == inf else DUE
 

@@ -44,7 +44,7 @@ class Origin:
 
     @classmethod
     def of(cls, request: Request) -> Self | None:
-        """Return None if the project names no nodes and no files, or this run has another plan.
+        """Return the origin in pytest.ini; None if there is none, or this run has another plan.
 
         Raises:
             InputError: its settings have a mistake.
@@ -65,16 +65,16 @@ class Origin:
 
     def renew(self, night: Night) -> Night:
         """Renew the twin. Return the night with its files, or with why the last cluster stays."""
-        night = night.but(silent=self._collect() if self.nodes else [])
+        night = night.but(silent=self._collect_from_nodes() if self.nodes else [])
         try:
             if not self.nodes or self.files[0].exists():
                 with reporter.step("renewing the twin"):
-                    files = self._read()
+                    files = self._read_files()
                     # What a node says of its state differs each night, and is no edit.
-                    kept = replace(files, digests={}, unfollowed=[]) if self.nodes else files
+                    to_store = replace(files, digests={}, unfollowed=[]) if self.nodes else files
                     last = by_name(self.reports, night.files)
-                    night = night.but(files=keep(self.reports, kept))
-                    vms = self.guests or self._fitting(files, last)
+                    night = night.but(files=keep(self.reports, to_store))
+                    vms = self.guests or self._vms_that_fit(files, last)
                     folder.write(make.make(files, vms), self.twin)
         except (InputError, LabError) as error:
             night = night.but(untested=first_line(error))
@@ -83,32 +83,43 @@ class Origin:
             raise LabError(f"there is no twin to test yet: {why}")
         return night
 
-    def _fitting(self, files: Files, last: Files | None) -> list[str]:
+    def _vms_that_fit(self, files: Files, last: Files | None) -> list[str]:
         """Return no VMs if all fit; else those that differ from `last`, and those of the twin."""
         lineup = Lineup.of(site := Site(files))
         if lineup.fits:
             return []
         edited = concerned_vms(Site(last), site, lineup) if last else []
-        plan, own = split_off_own_vms(self.twin / PLAN)
+        plan, own_vms = split_off_own_vms(self.twin / PLAN)
         first = [*lineup.vms][:1]
-        return lineup.first([*first, *own, *(vms[0] for vms in edited), *plan.get("guests", ())])
+        return lineup.first(
+            [*first, *own_vms, *(vms[0] for vms in edited), *plan.get("guests", ())]
+        )
 
-    def _collect(self) -> list[str]:
-        """Half of today's files and half of the last ones would be a cluster that never ran."""
+    def _collect_from_nodes(self) -> list[str]:
+        """Replace the collected files if all nodes answer, and else return the errors.
+
+        Half of today's files and half of the last ones would be a cluster that never ran.
+        """
         last, new = self.files[0], self.files[0].with_name(f".{COLLECTED}")
         check_collected(last)
         shutil.rmtree(new, ignore_errors=True)
         with reporter.step("collecting the files of the nodes"):
             errors = save_visits(fetch(self.nodes, self.login, None), new)
-        if not errors:
-            last.with_name(COLLECTED_CONTENTS).unlink(missing_ok=True)
-        shutil.rmtree(new if errors else last, ignore_errors=True)
-        if not errors:
-            new.rename(last)
-            write_text(last.with_name(COLLECTED_CONTENTS), list_contents(last))
-        return errors
+        if errors:
+            shutil.rmtree(new, ignore_errors=True)
+            return errors
+        last.with_name(COLLECTED_CONTENTS).unlink(missing_ok=True)
+        shutil.rmtree(last, ignore_errors=True)
+        new.rename(last)
+        write_text(last.with_name(COLLECTED_CONTENTS), list_contents(last))
+        return []
 
-    def _read(self) -> Files:
+    def _read_files(self) -> Files:
+        """Return the cluster's files.
+
+        Raises:
+            InputError: they cannot be read, or are of two clusters.
+        """
         files, *others = clusters(self.files)
         if others:
             raise InputError(f"{files.name} and {others[0].name} are two clusters; name one")
@@ -131,6 +142,11 @@ def check_collected(collected: Path) -> None:
 
 
 def _twin_of(project: Path) -> Path:
+    """Return the folder of the twin that the options of `project` name.
+
+    Raises:
+        InputError: that folder exists, and is no twin.
+    """
     plans = options_of(project).values("plan")
     place = Path(plans[-1]) if plans else project
     place = place.parent if place.name == PLAN else place
@@ -151,7 +167,9 @@ def begin_night(request: Request, origin: Origin | None) -> Night:
             (request.reports / name).resolve().unlink()
     if night.cluster:
         return night
-    earlier = (one.files for one in nights.all_runs(request.reports).values() if not one.untested)
+    earlier = (
+        other.files for other in nights.all_runs(request.reports).values() if not other.untested
+    )
     last = ["", *filter(None, earlier)][-1] if origin else ""
     night = night.but(silent=[], untested="", files=last)
     return origin.renew(night) if origin and not request.frozen else night

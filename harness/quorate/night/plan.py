@@ -45,7 +45,7 @@ class NightPlan:
     absent: Sequence[Candidate] = ()
     """The tests of the VMs that are not booted tonight."""
     waiting: Sequence[str] = ()
-    """Their names."""
+    """The names of those VMs."""
     start_s: float = 0
     blame_s: float = 0
 
@@ -82,11 +82,11 @@ def plan_night(request: Request, night: Night, project: Project | None) -> Night
     options = today.options if today else []
     limits_of = str(limits.file) if limits else ""
     night = night.but(limits=limits.folder.name if limits else "")
-    return ordered(NightPlan(request, night, project, today, options, rows, limits_of))
+    return with_ordered_tests(NightPlan(request, night, project, today, options, rows, limits_of))
 
 
-def ordered(plan: NightPlan) -> NightPlan:
-    """Return a plan with the order of its tests, if they may have one."""
+def with_ordered_tests(plan: NightPlan) -> NightPlan:
+    """Return `plan` with tonight's twin and the order of its tests, if they may have an order."""
     reports, night, project = plan.request.reports, plan.night, plan.project
     if not (project and project.may_order):
         return plan
@@ -102,18 +102,21 @@ def ordered(plan: NightPlan) -> NightPlan:
         builds = bool(smaller or (new and clusters.before(reports, night) not in (None, new)))
         plan = replace(plan, start_s=project.estimate.start_s(builds=builds))
         if old and new and old != new:
-            longest_s = max((t.seconds for t in tests if t.is_core and t.can_run), default=0)
+            longest_s = max(
+                (test.seconds for test in tests if test.is_core and test.can_run), default=0
+            )
             whole_s = project.estimate.start_s(builds=True) + BLAMED * longest_s
             plan = replace(plan, blame_s=min(whole_s, plan.request.hours.left_s / 4))
-    return _with_tests(plan, tests, concerns, history)
+    return _with_tests_in_order(plan, tests, concerns, history)
 
 
-def _with_tests(
+def _with_tests_in_order(
     plan: NightPlan, tests: Sequence[Candidate], concerns: Concerns, history: History
 ) -> NightPlan:
+    """Return `plan` with the order of `tests`, the deciding ones, and the untestable rows."""
     results = valid_results(plan.request.reports, plan.night.cluster)
-    must = deciding([test for test in tests if test.can_run], concerns)
-    undecided = [test for test in must if test.id not in results]
+    required = deciding([test for test in tests if test.can_run], concerns)
+    undecided = [test for test in required if test.id not in results]
     age_s = {test: (history.began - at).total_seconds() for test, at in history.turns.items()}
     past = Past(age_s, history.reds, history.accepted_reds, results)
     order = in_order(tests, concerns, past, undecided, plan.tests_s)

@@ -24,14 +24,14 @@ JUDGED = pytest.StashKey[int]()
 def pytest_collection_modifyitems(
     config: pytest.Config, items: list[pytest.Item]
 ) -> Generator[None]:
-    """A night that continues leaves out the tests that it has judged.
+    """Leave out the tests that a night has judged before it continues.
 
-    It does so after a shard was cut. Nobody has put the tests of a shard in order, so those that
+    That happens after a shard was cut. Nobody has put the tests of a shard in order, so those that
     have waited longest come first.
     """
     yield
     given = getattr(config, "workerinput", {})
-    if progress := given[PROGRESS] if PROGRESS in given else _progress(config):
+    if progress := given[PROGRESS] if PROGRESS in given else _read_progress(config):
         began, last = progress
         left = [item for item in items if last.get(item.nodeid) != began]
         config.stash[JUDGED] = len(items) - len(left)
@@ -48,10 +48,11 @@ def pytest_report_collectionfinish(config: pytest.Config, items: list[pytest.Ite
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Give each worker the same history: only this machine has it, and it grows meanwhile."""
-    node.workerinput[PROGRESS] = node.config.stash.setdefault(AT_START, _progress(node.config))
+    node.workerinput[PROGRESS] = node.config.stash.setdefault(AT_START, _read_progress(node.config))
 
 
-def _progress(config: pytest.Config) -> Progress:
+def _read_progress(config: pytest.Config) -> Progress:
+    """Return when this night began, and each test's last night; None outside of the history."""
     reports = home(config) / "reports"
     if (night := night_of(reports)) is None or night.proves:
         return None
@@ -63,16 +64,17 @@ def _progress(config: pytest.Config) -> Progress:
 @pytest.hookimpl(trylast=True)
 def pytest_collection_finish(session: pytest.Session) -> None:
     """Mark the run as the night's before its first test, because it may be killed."""
-    _mark(session.config)
+    _mark_run_as_nightly(session.config)
 
 
 @pytest.hookimpl(optionalhook=True, trylast=True)
 def pytest_xdist_node_collection_finished(node: Any) -> None:
     """Mark a run with workers likewise."""
-    _mark(node.config)
+    _mark_run_as_nightly(node.config)
 
 
-def _mark(config: pytest.Config) -> None:
+def _mark_run_as_nightly(config: pytest.Config) -> None:
+    """Store the present night in the folder of pytest's run, if there are both."""
     run = config.stash.get(RUN, None)
     if run and (night := night_of(run.parent)):
         night.write(run)

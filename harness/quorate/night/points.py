@@ -40,10 +40,12 @@ def points(runs: Iterable[Path]) -> dict[str, Point]:
 
 
 def _rank(point: Point) -> int:
+    """Return how good the verdict of `point` is, where 0 is the worst."""
     return WORST.index(point.verdict)
 
 
 def _longest_outages_s(judged: Judgement) -> dict[str, float]:
+    """Return the longest outage of each service, as `web reads`. An invalid run has none."""
     if judged.verdict is Verdict.INVALID:
         return {}
     return {

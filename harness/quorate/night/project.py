@@ -37,9 +37,9 @@ class Project(Collecting):
         selects = any(project.config.getoption(name, None) for name in SELECTING)
         project.is_narrowed = selects or request.has_marks or not request.has_suites
         has_a_choice = project.needs_lab and project.may_order
-        project.labs = (
-            Labs.for_plans([project.sides.built], project.config) if has_a_choice else Labs()
-        )
+        project.labs = Labs()
+        if has_a_choice:
+            project.labs = Labs.for_plans([project.sides.built], project.config)
         return project
 
     def on_twin(self, twin: Path, request: Request) -> Self | None:

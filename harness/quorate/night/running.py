@@ -44,12 +44,12 @@ def run_night(plan: NightPlan) -> dict[str, int]:
         Ended: pytest was interrupted, or has refused an option.
     """
     plan.night.write(plan.request.reports)
-    statuses = _run_tests(plan)
+    statuses = _run_in_batches(plan)
     _run_again(plan)
     return statuses
 
 
-def _run_tests(plan: NightPlan) -> dict[str, int]:
+def _run_in_batches(plan: NightPlan) -> dict[str, int]:
     """Run the tests that fit, then those that labs side by side left invalid, then further ones."""
     statuses: dict[str, int] = {}
     hours = plan.request.hours._replace(fit_s=plan.request.hours.fit_s - plan.blame_s)
@@ -58,7 +58,7 @@ def _run_tests(plan: NightPlan) -> dict[str, int]:
     if labs.reason:
         reporter.say(labs.reason)
     while tests or not statuses:
-        for part, status in _parts(plan, tests, hours, labs):
+        for part, status in _run_parts(plan, tests, hours, labs):
             has_no_problem = statuses.get(part, Exit.OK) in (Exit.OK, Exit.INVALID)
             statuses[part] = status if has_no_problem else statuses[part]
             if status not in ORDINARY:
@@ -75,7 +75,7 @@ def _run_tests(plan: NightPlan) -> dict[str, int]:
     return statuses
 
 
-def _parts(
+def _run_parts(
     plan: NightPlan, tests: Sequence[Candidate], hours: Hours, labs: Labs
 ) -> Iterator[tuple[str, int]]:
     """Run the tests, and then those that need a lab of their own. Without any, pytest chooses.
@@ -84,21 +84,27 @@ def _parts(
     """
     request, history = plan.request, History(plan.request.reports, plan.night.began)
     passed = {*history.judged} - {*history.reds}
-    asked = replace(request.of_pytest, limits_of=plan.limits_of)
+    run_request = replace(request.of_pytest, limits_of=plan.limits_of)
     confirms_all = hours.fit_s == inf or parse_options(request.arguments).values("confirm")
     parts = {"suites": ""} if request.has_marks else {"suites": "not slow", "slow tests": "slow"}
     for part, marks in parts.items():
-        own = [one for one in tests if not marks or ("slow" in one.marks) == (part != "suites")]
+        is_slow = part != "suites"
+        of_part = [test for test in tests if not marks or ("slow" in test.marks) == is_slow]
         words = ["--return", CONFIRM, *request.words(marks), *plan.options]
-        if not own and (tests or (part != "suites" and selects_none([*PLUGIN, *words], asked))):
+        if tests and not of_part:
             continue
-        long_s = [one.seconds for one in own if one.seconds > LOOK_S]  # those with a fault
+        if not tests and is_slow and selects_none([*PLUGIN, *words], run_request):
+            continue
+        long_s = [test.seconds for test in of_part if test.seconds > LOOK_S]  # those with a fault
         options, is_of_minutes = hours.timeout(long_s[-1] if long_s else 0)
         if labs.count > 1 or labs != plan.labs:
-            options += labs.options(min(labs.count, len(long_s) or 1) if part == "suites" else 1)
-        ids = [one.id for one in own]
+            lab_count = 1 if is_slow else min(labs.count, len(long_s) or 1)
+            options += labs.options(lab_count)
+        ids = [test.id for test in of_part]
         once = [] if confirms_all else [test for test in ids if test not in passed]
-        status = run_tests([*words, *options], replace(asked, chosen=ids, once=once), hours.end_s)
+        status = run_tests(
+            [*words, *options], replace(run_request, chosen=ids, once=once), hours.end_s
+        )
         if status in REFUSED:
             raise Ended(status)
         yield part, Exit.OK if status == Exit.OUT_OF_TIME and is_of_minutes else status
@@ -111,9 +117,11 @@ def _run_again(plan: NightPlan) -> None:
         return
     reports, hours, night = request.reports, request.hours, plan.as_built()
     good, history = nights.last_good(reports, night.began), History(reports, night.began)
-    new, old = (clusters.by_name(reports, one.cluster if one else "") for one in (night, good))
+    new = clusters.by_name(reports, night.cluster)
+    old = clusters.by_name(reports, good.cluster) if good else None
 
-    def again(cluster: clusters.Kept | None, tests: Sequence[str]) -> History:
+    def run_on(cluster: clusters.Kept | None, tests: Sequence[str]) -> History:
+        """Run `tests` on `cluster` if there is time, and return the history with them."""
         if not (cluster and tests and hours.left_s > 0 and today.has_image_of(cluster)):
             return history
         night.but(proves=True, cluster=cluster.folder.name).write(reports)
@@ -130,11 +138,12 @@ def _run_again(plan: NightPlan) -> None:
         point_latest(history.runs[-1])  # or `quorate accept` would take this run
         return History(reports, night.began)
 
-    unblamed = (t for t, blame in blames(reports, history, night).items() if blame is Blame.UNKNOWN)
-    history = again(old, [test for test in unblamed if test not in history.served])
+    blame_by_test = blames(reports, history, night)
+    unblamed = (test for test, blame in blame_by_test.items() if blame is Blame.UNKNOWN)
+    history = run_on(old, [test for test in unblamed if test not in history.served])
     for cluster in (new, old if old != new else None) * (RUNS_FOR_A_RACE - 1):
         rows = accepting([*plan.rows, *history.rows], request.accepted)
-        history = again(cluster, to_repeat(rows))
+        history = run_on(cluster, to_repeat(rows))
 
 
 def prove_night(plan: NightPlan, words: Sequence[str]) -> int:
@@ -150,7 +159,7 @@ def prove_night(plan: NightPlan, words: Sequence[str]) -> int:
 
 
 def run_tests(words: Sequence[str], asked: RunRequest, end_s: float | None) -> int:
-    """Run pytest as `run` does, with the request `asked`."""
+    """Run pytest with `words` and the request `asked` until `end_s`, and return its status."""
     with asked.passed() as request:
         return run("pytest", [*words, *request], end_s)
 

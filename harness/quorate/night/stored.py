@@ -82,17 +82,21 @@ class StoredRun:
 def read_run(run: Path) -> StoredRun:
     """Return the results of `run`. Its files are read again only after one has been replaced."""
     with os.scandir(run) as entries:
-        kept = (entry for entry in entries if entry.name not in (nights.NIGHT, nights.ACCEPTED))
-        return _read_run(run.absolute(), hash((*map(_stamp, kept),)))
+        of_results = (
+            entry for entry in entries if entry.name not in (nights.NIGHT, nights.ACCEPTED)
+        )
+        return _read_run(run.absolute(), hash((*map(_stamp, of_results),)))
 
 
 def _stamp(entry: os.DirEntry[str]) -> tuple[str, int, int]:
+    """Return the name, time and size of `entry`, which change when it is replaced."""
     status = entry.stat(follow_symlinks=False)
     return entry.name, status.st_mtime_ns, status.st_size
 
 
 @lru_cache(maxsize=4096)
 def _read_run(run: Path, _stamps: int) -> StoredRun:
+    """Return the same `StoredRun` for `run` as long as its `_stamps` stay the same."""
     return StoredRun(run)
 
 

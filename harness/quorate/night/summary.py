@@ -43,6 +43,7 @@ def summary(
 
 
 def _subject_line(history: History, problems: Sequence[str], context: NightContext) -> str:
+    """Return the headline with the date, and with why the cluster is stale, if it is."""
     _, sentence = headline(history, problems, context)
     line = f"{sentence} (Quorate, {history.began:%Y-%m-%d %H:%M})"
     why = textwrap.shorten(why_stale(context), 2 * REASON, placeholder=" …")
@@ -71,6 +72,7 @@ def _row_lines(history: History, context: NightContext) -> Iterator[str]:
 
 
 def _news_lines(history: History, context: NightContext) -> Iterator[str]:
+    """Yield a line for each kind of news, as `Newly red: ...`."""
     for title, tests in news(history, context).items():
         if title == NOT_RUN:
             yield _not_run_line(history)
@@ -79,6 +81,7 @@ def _news_lines(history: History, context: NightContext) -> Iterator[str]:
 
 
 def _not_run_line(history: History) -> str:
+    """Return the line of the tests that did not run, and how many of them were red."""
     tests = history.left
     names = by_suite(tests) if len(tests) > NAMED else _first_names(tests)
     line = f"{NOT_RUN}: {names or 'none'}"
@@ -87,6 +90,7 @@ def _not_run_line(history: History) -> str:
 
 
 def _first_names(tests: Sequence[str]) -> str:
+    """Return the first few `tests` without their files, and the number of the others."""
     return ", ".join(shortened([_without_file(test) for test in tests], NAMED))
 
 
@@ -108,6 +112,7 @@ def _fix_lines(history: History) -> Iterator[str]:
 
 
 def _waiting_lines(history: History) -> Iterator[str]:
+    """Yield how many tests wait their turn, and which of them are red."""
     if history.waiting:
         yield waiting_tests(history)
     if waiting_reds := [test for test in history.reds if test in history.waiting]:
@@ -159,6 +164,7 @@ def _how_to_accept(history: History, context: NightContext) -> Iterator[str]:
 
 
 def _in_days(length: timedelta) -> str:
+    """Return `length` as `3 days`, or as `less than a day`."""
     days = round(length / timedelta(days=1))
     return counted(days, "day") if days > 0 else "less than a day"
 

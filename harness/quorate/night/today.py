@@ -29,14 +29,14 @@ class Today:
 
     @property
     def options(self) -> list[str]:
-        """What makes pytest take its image."""
+        """The options that make pytest take today's image."""
         if not self.image or self.image == image.of_nodes(self.state, self.sides.built):
             return []
         return [f"--quorate-set=node_image={self.image.folder.name}"]
 
     @property
     def lacks_security(self) -> bool:
-        """Whether its image was built without Debian's security updates."""
+        """Whether the image was built without Debian's security updates."""
         built = self.image if self.image and self.image.sources.is_file() else None
         return bool(built and updates.lacks_security(self.sides.built, built))
 
@@ -48,12 +48,14 @@ class Today:
 
     def has_image_of(self, old: clusters.Kept) -> bool:
         """Return whether a kept cluster can be built again, with the packages that it had."""
-        found = Image(self.state.images / old.image)
-        return not old.versions or (found.folder.is_dir() and found.versions == old.versions)
+        old_image = Image(self.state.images / old.image)
+        return not old.versions or (
+            old_image.folder.is_dir() and old_image.versions == old.versions
+        )
 
 
 def todays_cluster(request: Request, project: Project, night: Night) -> Today:
-    """Take the updates, unless the night is frozen or has begun on a cluster."""
+    """Return today's cluster, with new updates unless the night is frozen or has begun."""
     reports, state, sides = request.reports, project.estimate.state, project.sides
     if not project.needs_lab:
         return Today(reports, state, sides)
@@ -62,8 +64,8 @@ def todays_cluster(request: Request, project: Project, night: Night) -> Today:
         return Today(reports, state, sides, Image(state.images / begun.image))
     if request.frozen:
         return Today(reports, state, sides, image.of_nodes(state, sides.built))
-    found, silent = todays_image(state, sides.built, last.image if last else "")
-    return Today(reports, state, sides, found, silent)
+    newest, silent = todays_image(state, sides.built, last.image if last else "")
+    return Today(reports, state, sides, newest, silent)
 
 
 def todays_image(state: State, plan: Plan, last: str) -> tuple[Image, str]:

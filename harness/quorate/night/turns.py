@@ -49,7 +49,7 @@ def smaller_twin(
         return None
     if not lineup.vms or (lineup.fits and not is_short):
         return None
-    red = (vm for vm in lineup.vms if any(_is_for(test, vm) for test in history.reds))
+    red = (vm for vm in lineup.vms if any(_is_test_of_vm(test, vm) for test in history.reds))
     needed = [*concerned, *red, *(guest.name for guest in plan.guests.values() if guest.image)]
     earlier = ((test, began) for test, (began, _) in history.judged.items() if began != night.began)
     judged_s = {test: began.timestamp() for test, began in earlier}
@@ -74,7 +74,7 @@ def booted_vms(
     The first VM is always booted: most tests run only for it, and their history has its name.
     """
     last_s = {
-        vm: max((at_s for test, at_s in judged_s.items() if _is_for(test, vm)), default=0.0)
+        vm: max((at_s for test, at_s in judged_s.items() if _is_test_of_vm(test, vm)), default=0.0)
         for vm in lineup.vms
     }
     by_age, first = sorted(lineup.vms, key=last_s.__getitem__), next(iter(lineup.vms))
@@ -86,5 +86,6 @@ def booted_vms(
     return [name for name in lineup.vms if name in booted and name in fitting]
 
 
-def _is_for(test: str, vm: str) -> bool:
+def _is_test_of_vm(test: str, vm: str) -> bool:
+    """Return whether the id `test` has `vm` as its first parameter."""
     return f"[{vm}]" in test or f"[{vm}-" in test

@@ -11,7 +11,7 @@ from quorate.errors import Exit
 from quorate.exploration import Exploration
 from quorate.explore.store import Result
 from quorate.night import history, running
-from quorate.night.night import _alone
+from quorate.night.night import _exclusive_lock
 from quorate.night.stored import read_run
 from quorate.project.launch import PLUGINS
 from quorate.runs.pytest_process import NO_TESTS, Ended, run_module, selects_none
@@ -171,7 +171,7 @@ def test_broken_clusters_are_tested_until_all_are_caught_then_weekly(quorate, he
 
 
 def test_a_second_night_is_refused(quorate, here):
-    with _alone(here):
+    with _exclusive_lock(here):
         quorate("night").refuses("another night", Exit.LAB)
 
 
