@@ -1,59 +1,44 @@
-"""Makes the files of a twin, and lets Pacemaker's and DRBD's programs check them."""
+"""The making of a twin: its VMs, its files, its plan and its limits, and what the user is told."""
 
 from collections.abc import Mapping, Sequence
-from copy import deepcopy
 from dataclasses import dataclass, field
 from typing import Any
 
 from quorate.errors import InputError, LabError
 from quorate.judge.derived_limits import timed_limits
 from quorate.plan.load import merge, plan_from
-from quorate.plan.plan import Plan
 from quorate.plan.timers import Timers
-from quorate.plan.twin import CIB, COROSYNC, DRBD, DRBD_9, FEW_GUESTS
+from quorate.plan.twin import DRBD_9, FEW_GUESTS
 from quorate.risks.risk import Risk
 from quorate.site import tools
 from quorate.site.check.accepted import risks_of
 from quorate.site.check.check import Checked, check_site, secrets_of
-from quorate.site.pacemaker.scheduler_input import set_option
 from quorate.site.read.files import Files
-from quorate.site.read.source import Source
 from quorate.site.site import Site
 from quorate.site.topology.topology import topology_of
-from quorate.site.twin.cib import cib_of, with_ties_broken
-from quorate.site.twin.corosync import corosync_of
 from quorate.site.twin.differences import certain_failures, note_differences
-from quorate.site.twin.disks import note_unused_replicas
-from quorate.site.twin.drbd import drbd_of, wrapper_of
 from quorate.site.twin.features import lacking_features
 from quorate.site.twin.machines import machines_of
 from quorate.site.twin.memory import most_vms, sizes_of
 from quorate.site.twin.names import with_host_names
 from quorate.site.twin.notes import Notes, Topics
 from quorate.site.twin.own_vm import SMALL_VM, Entries, label_of
-from quorate.site.twin.placement import placement_of, reasons_not_to_settle
+from quorate.site.twin.placement import placement_of
 from quorate.site.twin.plan_keys import (
     keys_of_cluster,
     keys_of_settings,
     keys_of_vms,
     keys_of_waits,
 )
-from quorate.site.twin.reading import read_back
 from quorate.site.twin.refusals import INSTEAD, WHOLE, Refused, reasons_to_refuse
 from quorate.site.twin.servers import page_of
-from quorate.site.twin.syntax import text_of
-from quorate.site.twin.systems import PACEMAKER
+from quorate.site.twin.translation import as_installed, translate_files
 from quorate.site.twin.versions import versions_of
 from quorate.site.twin.workloads import Workload, bootable_workloads
-from quorate.storage.catalogue import storage_of
 from quorate.text import named
 
 ON_PAGE = 12
 """Names for each sentence in the plan, and so on the first screen of a report."""
-DOMAIN = """<domain type="kvm"><name>{vm.domain}</name><devices><disk>
-<driver cache="{vm.disk.cache}" error_policy="{vm.disk.error_policy}"/><source dev="{path}"/>
-</disk></devices></domain>"""
-WHY = "`quorate check` says why"
 
 
 class UnknownGuest(InputError):
@@ -180,8 +165,8 @@ def _build_twin(
     plan_keys = merge(plan_keys, {"twin": {"of": cluster_name}})
     plan, versions = plan_from(plan_keys, "its plan"), versions_of(site, notes)
 
-    files, twin, wrapper_nodes = _translate_files(site, vms, unbootable, plan, notes)
-    checked = check_site(_as_installed(twin, plan, vms), forecast=True, with_fixes=False)
+    files, twin, wrapper_nodes = translate_files(site, vms, unbootable, plan, notes)
+    checked = check_site(as_installed(twin, plan, vms), forecast=True, with_fixes=False)
     original = original or check_site(site, forecast=True, with_fixes=False)
     note_differences(original, checked, notes)
 
@@ -214,46 +199,6 @@ def _build_twin(
     return Made(files, plan_keys, objectives, sentences, failures, timers, risks_of(site))
 
 
-def _translate_files(
-    site: Site, vms: Sequence[Workload], unbootable: Mapping[str, str], plan: Plan, notes: Notes
-) -> tuple[dict[str, str], Site, list[str] | None]:
-    """Return the twin's files by name, the site that they describe, and the nodes of `wrapper_of`.
-
-    Raises:
-        Refused: Pacemaker or DRBD would refuse the files, or a VM would not start.
-    """
-    files = {
-        CIB: cib_of(site, vms, plan, notes),
-        COROSYNC: corosync_of(site, plan, notes),
-        **drbd_of(site, plan, notes),
-    }
-    file_of_9 = {DRBD_9: files.pop(DRBD_9)} if DRBD_9 in files else {}
-    wrapper_nodes, wrapper = wrapper_of(site, plan, files[DRBD], notes)
-    _note_unbooted(site, vms, unbootable, notes)
-    _verify_files(files, plan)
-    sbd = {"sbd": f"SBD_WATCHDOG_TIMEOUT={plan.fencing.watchdog_s}"} if "sbd" in plan.stack else {}
-    twin = read_back(files | sbd | wrapper)
-    for drbd in twin.drbds:
-        if name := drbd.against_protocol:
-            conflict = f"{name} of {drbd.name} with protocol {drbd.protocol}"
-            raise Refused(f"DRBD refuses {conflict}; {WHY}")
-    if any(reasons_not_to_settle(twin, vms)):
-        files[CIB] = with_ties_broken(files[CIB], plan.data_nodes[0].name, notes)
-        twin = read_back(files | sbd | wrapper)
-    if why := next(reasons_not_to_settle(twin, vms), ""):
-        raise Refused(f"{why}; {WHY}, and --guest chooses others")
-    return files | file_of_9 | wrapper, twin, wrapper_nodes
-
-
-def _note_unbooted(
-    site: Site, vms: Sequence[Workload], unbootable: Mapping[str, str], notes: Notes
-) -> None:
-    """Note the VMs that the lab cannot boot, and the replicas that no test writes to."""
-    for name, why in unbootable.items():
-        notes.left_out.add(f"Not real, because {why.partition(';')[0]}", name)
-    note_unused_replicas(site, [vm.replica for vm in vms if vm.replica], notes)
-
-
 def _notes_by_heading(
     vms: Sequence[Workload], notes: Notes, own_vms: Entries, unmatched: Mapping[str, Sequence[str]]
 ) -> dict[str, Topics]:
@@ -275,27 +220,3 @@ def _notes_by_heading(
         heading = "Your own VM in the lab" if own_vms else "Before you copy a disk for an own VM"
         by_heading[heading] = of_images
     return by_heading
-
-
-def _as_installed(twin: Site, plan: Plan, vms: Sequence[Workload]) -> Site:
-    """Return the twin with what only its nodes will have: a version, and the VMs' definitions."""
-    root = deepcopy(twin.cib.root)
-    set_option(root, "dc-version", PACEMAKER[plan.release])
-    sources = [
-        Source(CIB, "cib", text_of(root)),
-        *twin.files.of("corosync", "drbd", "sbd", "wrapper"),
-    ]
-    for vm in (vm for vm in vms if vm.domain):
-        path = vm.disk.path(storage_of(plan.topology).device_of(plan.volumes[vm.volume]), vm.name)
-        sources.append(Source(f"{vm.name}.xml", "guest", DOMAIN.format(vm=vm, path=path)))
-    return Site(Files("the twin", sources))
-
-
-def _verify_files(files: Mapping[str, str], plan: Plan) -> None:
-    """Raise `Refused` if crm_verify or drbdadm rejects the twin's `files`."""
-    for error in tools.verify(files[CIB].encode()):
-        if not error.startswith(("Ignoring", "Using default", "Resetting")):  # as on the site
-            raise Refused(f"crm_verify refuses its CIB ({error}); {WHY}")
-    if files[DRBD]:
-        for _, error in next(tools.drbd_complaints(files[DRBD], plan.data_nodes[0].name)):
-            raise Refused(f"DRBD 8.4 refuses an option ({' '.join(error.split())}); correct it")
