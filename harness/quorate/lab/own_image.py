@@ -25,7 +25,7 @@ from quorate.errors import AS_ROOT, InputError, LabError, one_line
 from quorate.lab.images.disk import SEE_LOG
 from quorate.lab.state import State
 from quorate.plan.lab_elements import LARGEST_MIB, GuestPlan
-from quorate.plan.own_vm import QCOW2, measured
+from quorate.plan.own_vm import QCOW2, image_size_and_stamp
 from quorate.plan.plan import Plan
 from quorate.plan.probed import Probed
 from quorate.plan.sizes import Sizes
@@ -108,7 +108,7 @@ def _problems(vm: GuestPlan) -> Iterator[str]:
         if _is_written(file):
             yield "is in use by a VM; name a copy of a snapshot, or shut the VM down"
         head = file.read(2 * SECTOR)
-    if measured(image)[1] != vm.image_stamp:
+    if image_size_and_stamp(image)[1] != vm.image_stamp:
         yield "has changed since this plan was read; wait until its copy is complete"
     if len(head) < 2 * SECTOR:
         yield CUT
@@ -203,7 +203,7 @@ def base_disk(state: State, plan: Plan, vm: GuestPlan) -> Path:
     copy = ["convert", "-n", "--target-is-zero", "--target-image-opts", "-f", vm.format]
     run(["qemu-img", "create", "-f", "qcow2", part, f"{plan.data_disk_mib}M"], hint=SEE_LOG)
     run(["qemu-img", *copy, vm.image, region], hint="is the disk full?")
-    if measured(Path(vm.image))[1] != vm.image_stamp:
+    if image_size_and_stamp(Path(vm.image))[1] != vm.image_stamp:
         raise LabError(f"{vm.image} has changed while it was copied; name a file that is at rest")
     return part.rename(base)
 

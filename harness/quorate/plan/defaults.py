@@ -9,22 +9,29 @@ from quorate.plan.twin import FORMER_PREFIX
 
 
 def place_components(stack: list[str], components: Mapping[str, str]) -> None:
-    """Put each further component at its place in the stack."""
+    """Insert each of `components` into `stack`, at a place such as "before lvm"."""
     stack[:] = [FORMER_PREFIX.sub("", name) for name in stack]
     for name, place in components.items():
-        how, _, other = FORMER_PREFIX.sub("", place).rpartition(" ")
+        relation, _, other = FORMER_PREFIX.sub("", place).rpartition(" ")
         if name not in stack and other in stack:
-            at = stack.index(other)
-            both = {"before": [name, other], "after": [other, name]}
-            stack[at : at + 1] = both.get(how, [name])
-            if how.endswith(" and") and (also := how.split()[-2]) in stack:
-                stack.remove(also)
+            index = stack.index(other)
+            if relation == "before":
+                stack.insert(index, name)
+            elif relation == "after":
+                stack.insert(index + 1, name)
+            else:
+                stack[index] = name
+            if relation.endswith(" and"):  # as "instead of lvm and drbd"
+                also_replaced = relation.split()[-2]
+                if also_replaced in stack:
+                    stack.remove(also_replaced)
 
 
 def name_nodes(nodes: dict[str, NodePlan], interfaces: dict[str, str], *, two_node: bool) -> None:
     """Give each node its name, its id and its votes."""
     for name, node in nodes.items():
-        free = next(n for n in count(1) if all(one.id != n for one in nodes.values()))
+        taken_ids = {other.id for other in nodes.values()}
+        free = next(number for number in count(1) if number not in taken_ids)
         votes = 0 if two_node and node.role is Role.ARBITRATOR else 1
         nodes[name] = node.named(name, id=free, votes=votes, interfaces=interfaces)
 
@@ -37,11 +44,12 @@ def name_guests(guests: dict[str, GuestPlan], storage: StorageKind, *, live: boo
         guests[name] = guest.named(name, volume=volume, live=live, **names)
 
 
-def pair_for(
+def default_replica_nodes(
     volume: str, guests: Iterable[GuestPlan], data_nodes: Sequence[NodePlan]
 ) -> tuple[str, ...]:
-    """Return the data node that the volume's guest prefers, and the next one."""
+    """Return two data nodes for `volume`: the one that its guest prefers, and the next one."""
     names = [node.name for node in data_nodes]
     preferred = (guest.prefers for guest in guests if guest.volume == volume)
     first = next((names.index(name) for name in preferred if name in names), 0)
-    return tuple(name for name in names if name in (2 * names)[first : first + 2])
+    pair = (names + names)[first : first + 2]  # the first node follows the last
+    return tuple(name for name in names if name in pair)

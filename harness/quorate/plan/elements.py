@@ -44,14 +44,14 @@ class Named(StrictModel):
 
     @property
     def name(self) -> str:
-        """Its key in the plan or the topology."""
+        """The element's key in the plan or the topology."""
         private: Any = self.__pydantic_private__  # `self._name` goes through a slow __getattr__
         name: str = private["_name"]
         return name
 
     def named(self, name: str, **defaults: object) -> Self:
-        """Return a copy with that name, and with these values where it states none."""
-        unset = {key: one for key, one in defaults.items() if key not in self.model_fields_set}
+        """Return a copy called `name`, with `defaults` for the fields that it does not state."""
+        unset = {key: value for key, value in defaults.items() if key not in self.model_fields_set}
         copy = self.model_copy(update=unset)
         copy._name = name
         return copy
@@ -143,25 +143,26 @@ class Guest(Named):
 
     @property
     def disk(self) -> Volume:
-        """Its volume. A test that asks for that of a guest without one is skipped."""
+        """The guest's volume. A test that asks for the volume of a guest without one is skipped."""
         if self._disk is None:
             raise Unsupported(f"this needs a volume; {self} has none")
         return self._disk
 
     @property
     def minor(self) -> int:
-        """Minor number of its DRBD device."""
+        """The minor number of the guest's DRBD device."""
         return self.disk.minor
 
     @property
     def port(self) -> int:
-        """TCP port of its DRBD resource."""
+        """The TCP port of the guest's DRBD resource."""
         return self.disk.port
 
     @property
     def resources(self) -> tuple[str, ...]:
-        """The ids of what Pacemaker must run for it: itself, then its volume."""
-        return tuple(filter(None, (self.resource, self._disk.resource if self._disk else "")))
+        """The ids of what Pacemaker must run for the guest: the guest, then its volume."""
+        volume_resource = self._disk.resource if self._disk else ""
+        return tuple(name for name in (self.resource, volume_resource) if name)
 
 
 class ProbedGuest(Guest):
@@ -185,7 +186,7 @@ class FenceDevice(StrictModel):
 def attach[G: Guest, V: Volume](
     guests: dict[str, G], volumes: dict[str, V], kind: StorageKind, data_nodes: Sequence[Node]
 ) -> None:
-    """Let each guest know its volume, each volume its storage, and both their nodes."""
+    """Link `guests` to their `volumes` in place, and fill in the nodes and kind of storage."""
     everywhere = tuple(node.name for node in data_nodes)
     for name, volume in volumes.items():
         volumes[name] = volume.model_copy(update={"nodes": volume.nodes or everywhere})

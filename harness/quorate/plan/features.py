@@ -91,10 +91,10 @@ def has(topology: Topology, feature: str) -> bool:
 
 
 def require_features(topology: Topology, features: Iterable[str], who: str = "the test") -> None:
-    """Check that the cluster has all these features.
+    """Check that `topology` has all `features`.
 
     Raises:
         Unsupported: names `who`, and what the cluster lacks.
     """
-    if lacking := [FEATURES[one][0] for one in features if not has(topology, one)]:
+    if lacking := [FEATURES[feature][0] for feature in features if not has(topology, feature)]:
         raise Unsupported(f"{who} needs {' and '.join(lacking)}, which this cluster does not have")

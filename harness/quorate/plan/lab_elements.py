@@ -15,25 +15,26 @@ OVERHEAD_MIB = 640
 """Memory of a data node for Debian, Pacemaker and QEMU, beside its guests' memory."""
 
 
-def _no_number(value: object) -> object:
-    """Reject numbers, because `ipaddress` accepts them as addresses, even `true`."""
+def _reject_number(value: object) -> object:
+    """Return `value`, but reject a number: `ipaddress` accepts one as an address, even `true`."""
     if isinstance(value, int):
         raise PydanticCustomError("no_text", "no text")
     return value
 
 
-def _no_name(text: str) -> str:
+def _check_ipv4_or_empty(text: str) -> str:
+    """Return `text` if it is empty or an IPv4 address. Raises ValueError for a host name."""
     return text and str(IPv4Address(text))
 
 
 Address = Annotated[
-    IPv4Address, LAX, Field(description="an IPv4 address"), BeforeValidator(_no_number)
+    IPv4Address, LAX, Field(description="an IPv4 address"), BeforeValidator(_reject_number)
 ]
 Network = Annotated[
     IPv4Network,
     LAX,
     Field(description="an IPv4 network, as 10.77.9.0/24"),
-    BeforeValidator(_no_number),
+    BeforeValidator(_reject_number),
 ]
 SERVICE_NAME = r"^[a-z][a-z0-9-]{0,30}$"
 ServiceName = Annotated[str, Field(pattern=SERVICE_NAME)]
@@ -83,7 +84,7 @@ class GuestPlan(ProbedGuest, Partial):
         "find its card by `mac`",
     )
     """The name of the network card in `image`. The machine type and the PCI slot follow from it."""
-    gateway: Annotated[str, AfterValidator(_no_name)] = Field(
+    gateway: Annotated[str, AfterValidator(_check_ipv4_or_empty)] = Field(
         "", description="a whole IPv4 address, as 192.0.2.1"
     )
     """The router of `image`, by default the first address of its /24. The probes come from it."""
@@ -128,15 +129,18 @@ class FencingPlan(Partial):
 
     def longest_delay_s(self, nodes: Sequence[Node]) -> int:
         """Return the longest delay of a device, or that of SBD with its msgwait."""
-        delays = (max(d.delay_s, d.delay_max_s) for d in self.devices_for(nodes).values())
-        return max(delays, default=self.delay_s + self.msgwait_s if self.watchdog_s else 0)
+        devices = self.devices_for(nodes).values()
+        if devices:
+            return max(max(device.delay_s, device.delay_max_s) for device in devices)
+        return self.delay_s + self.msgwait_s if self.watchdog_s else 0
 
     def devices_for(self, nodes: Sequence[Node]) -> dict[str, FenceDevice]:
-        """Return the devices of a cluster with these members."""
+        """Return the fence devices by id: the stated ones, or else one for each of `nodes`."""
         if self.devices or not self.per_node:
             return self.devices
         first = next((node for node in nodes if node.role is Role.DATA), None)
-        return {
-            f"fence-{n}": FenceDevice(targets=(n.name,), delay_s=self.delay_s if n == first else 0)
-            for n in nodes
-        }
+        devices = {}
+        for node in nodes:
+            delay_s = self.delay_s if node == first else 0
+            devices[f"fence-{node}"] = FenceDevice(targets=(node.name,), delay_s=delay_s)
+        return devices

@@ -6,7 +6,7 @@ processes read.
 
 import os
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from functools import cache, reduce
+from functools import cache
 from pathlib import Path
 from typing import Any
 
@@ -25,12 +25,12 @@ from quorate.plan.sizes import Sizes
 from quorate.plan.sources import anchored
 from quorate.plan.strict_yaml import checked, content
 from quorate.plan.twin import (
-    evened,
     foreign_names,
-    located,
+    nodes_sized_by_overlays,
+    overridden_mixed_settings,
     plan_file,
-    sized,
     states_a_size,
+    with_folder_and_digest,
     without_effect,
 )
 from quorate.progress import log
@@ -71,48 +71,53 @@ def load(
         raise InputError("--profile qdevice: two-nodes has no third vote; write one of them")
     if "three-hosts" in profiles and {"two-nodes", "qdevice"} & {*profiles}:
         raise InputError("--profile three-hosts: two-nodes and qdevice have two hosts; write one")
-    overlays: list[tuple[str, Overlay]] = [
-        *(
-            (str(path), with_paths(content(path, Plan), path))
-            for path in map(profile_file, profiles)
-        ),
-        *(changes or {}).items(),
-        *((f"--set {setting}", parse_setting(setting)) for setting in settings),
-    ]
+    overlays: list[tuple[str, Overlay]] = []
+    for path in map(profile_file, profiles):
+        profile = with_paths(content(path, Plan), path)
+        overlays.append((str(path), profile))
+    overlays += (changes or {}).items()
+    overlays += [(f"--set {setting}", parse_setting(setting)) for setting in settings]
     file = plan_file(file)
     if os.path.isdir(file):  # noqa: PTH112  # it never raises
         raise InputError(f"{file}: is no twin; name a plan's file, or type `quorate twin {file}`")
-    return plan_from(located(with_paths(content(file, Plan), file), file), str(file), overlays)
+    stated = with_paths(content(file, Plan), file)
+    return plan_from(with_folder_and_digest(stated, file), str(file), overlays)
 
 
 def with_paths(plan: dict[str, Any], file: Path) -> dict[str, Any]:
-    """Return the keys of a plan in some file, with absolute paths."""
+    """Return the content `plan` of `file`, with each path in it made absolute."""
     return own_vm.with_files(anchored(plan, file), file)
 
 
-def plan_from(own: Overlay, file: str, overlays: Sequence[tuple[str, Overlay]] = ()) -> Plan:
-    """Return the plan that a file with this content gives, with overlays by their names.
+def plan_from(stated: Overlay, file: str, overlays: Sequence[tuple[str, Overlay]] = ()) -> Plan:
+    """Return the validated plan for the content `stated` of `file`, under named `overlays`.
 
     Raises:
         InputError: as `load`.
     """
-    raw = _reference_for(own, _profile_of([own, *(overlay for _, overlay in overlays)]))
-    for name, overlay in [(file, own), *overlays]:
-        if wrong := first_of(wrong_names(raw, overlay)) or first_of(foreign_names(raw, overlay)):
-            raise InputError(f"{name}: {wrong}")
+    raw = _inherited_defaults(
+        stated, _release_profile([stated, *(overlay for _, overlay in overlays)])
+    )
+    for name, overlay in [(file, stated), *overlays]:
+        mistakes = list(wrong_names(raw, overlay)) or list(foreign_names(raw, overlay))
+        if mistakes:
+            raise InputError(f"{name}: {first_of(mistakes)}")
         raw = without_removed(merge(raw, overlay))
     names = ", ".join(name for name, _ in overlays)
     source = f"{file} with {names}" if names else file
-    plan = checked(raw := own_vm.with_address(raw), Plan, source=source)
+    raw = own_vm.with_address(raw)
+    plan = checked(raw, Plan, source=source)
     if vm := plan.own_vm:
-        plan = checked(
-            merge(raw, own_vm.needs(plan, vm, raw["guests"][vm.name])), Plan, source=source
-        )
+        implied = own_vm.needs(plan, vm, raw["guests"][vm.name])
+        plan = checked(merge(raw, implied), Plan, source=source)
     parts = [overlay for _, overlay in overlays]
-    plan.twin.as_read.update(evened(plan.twin, parts))
-    plan.twin.node_mib.update(sized(plan.twin, map(str, plan.data_nodes), parts))
-    idle = [one for part in parts if plan.twin for one in without_effect(plan.twin, part)]
-    if findings := idle or inconsistencies(plan):
+    plan.twin.as_read.update(overridden_mixed_settings(plan.twin, parts))
+    plan.twin.node_mib.update(nodes_sized_by_overlays(plan.twin, map(str, plan.data_nodes), parts))
+    ineffective: list[str] = []
+    if plan.twin:
+        for part in parts:
+            ineffective += without_effect(plan.twin, part)
+    if findings := ineffective or inconsistencies(plan):
         raise InputError(f"{source}: {first_of(findings)}")
     if plan.twin.is_former and any(map(states_a_size, parts)):
         check_memory(plan)
@@ -122,48 +127,49 @@ def plan_from(own: Overlay, file: str, overlays: Sequence[tuple[str, Overlay]] =
 
 @cache
 def _warn_once(text: str) -> None:
+    """Log the warning `text`, only the first time in this process."""
     log.warning("%s", text)
 
 
-def _profile_of(parts: Iterable[Overlay]) -> str:
-    """Return the profile of the release that the last of these parts states."""
+def _release_profile(parts: Iterable[Overlay]) -> str:
+    """Return the profile of the release that the last of the overlays `parts` states."""
     stated = (part.get("release") for part in parts)
     known = [RELEASES[release] for release in stated if release in [*RELEASES]]
     return known[-1] if known else DEFAULT_RELEASE
 
 
-def _reference_for(own: Overlay, release: str) -> dict[str, Any]:
-    """Return what a plan inherits from the reference plan and the profile of a release.
+def _inherited_defaults(stated: Overlay, release: str) -> dict[str, Any]:
+    """Return what the plan `stated` inherits from the reference plan and the profile `release`.
 
     A plan without a version is whole, as the `plan.json` of a lab or a night: it has all packages.
     """
     reference = merge(content(DEFAULT_PLAN, Plan), content(profile_file(release), Plan))
-    reference |= {kind: inherited(own, reference, kind) for kind in KINDS}
-    if "version" not in own and "packages" in own:
+    reference |= {kind: inherited(stated, reference, kind) for kind in KINDS}
+    if "version" not in stated and "packages" in stated:
         reference["packages"] = {}
     return reference
 
 
 def origins(file: Path, plan: Plan) -> Iterator[str]:
-    """Yield what will be built, if the plan's file does not list exactly its nodes or guests.
+    """Yield lines that say which nodes and guests `plan` has inherited beside those in `file`.
 
     Example:
         own.yml: nodes alpha, bravo, arbiter; taken from the reference plan: arbiter
     """
-    own, reference = content(plan_file(file), Plan), content(DEFAULT_PLAN, Plan)
+    stated, reference = content(plan_file(file), Plan), content(DEFAULT_PLAN, Plan)
     if plan.twin:
         yield f"the twin of {plan.twin.of}: guests {', '.join(plan.guests)}"
         return
     for kind in KINDS:
-        built, named = getattr(plan, kind), own.get(kind) or {}
+        built, named = getattr(plan, kind), stated.get(kind) or {}
         unnamed = [name for name in reference[kind] if name not in named]
         line = f"{file.name}: {kind} {', '.join(built)}"
         if taken := [name for name in unnamed if name in built]:
-            how = f" (`{taken[-1]}: null` removes one)" if kind == "guests" else ""
-            yield f"{line}; taken from the reference plan: {', '.join(taken)}{how}"
+            hint = f" (`{taken[-1]}: null` removes one)" if kind == "guests" else ""
+            yield f"{line}; taken from the reference plan: {', '.join(taken)}{hint}"
         elif unnamed and named:
-            how = f" (`{unnamed[0]}: {{}}` keeps one)" if kind == "guests" else ""
-            yield f"{line}; not taken from the reference plan: {', '.join(unnamed)}{how}"
+            hint = f" (`{unnamed[0]}: {{}}` keeps one)" if kind == "guests" else ""
+            yield f"{line}; not taken from the reference plan: {', '.join(unnamed)}{hint}"
 
 
 def resolve(plan: Plan, file: Path) -> None:
@@ -204,12 +210,15 @@ def parse_setting(text: str, option: str = "--set") -> Overlay:
 
 
 def nested(settings: Mapping[str, object]) -> dict[str, Any]:
-    """Return dotted keys as they are in a file."""
-    found: dict[str, Any] = {}
+    """Return `settings` with their dotted keys nested: `{"a": {"b": 1}}` for `{"a.b": 1}`."""
+    result: dict[str, Any] = {}
     for key, value in settings.items():
         *sections, name = key.split(".")
-        reduce(lambda part, one: part.setdefault(one, {}), sections, found)[name] = value
-    return found
+        mapping = result
+        for section in sections:
+            mapping = mapping.setdefault(section, {})
+        mapping[name] = value
+    return result
 
 
 def merge(base: Overlay, overlay: Overlay) -> dict[str, Any]:
@@ -223,7 +232,7 @@ def merge(base: Overlay, overlay: Overlay) -> dict[str, Any]:
 
 
 def check_labs(plan: Plan, labs: int) -> None:
-    """Check that this machine bears so many labs at once. Each needs a CPU and its memory.
+    """Check that this machine has a CPU and the memory for each of `labs` labs of `plan`.
 
     Raises:
         InputError: it does not. The message has how many it bears.
@@ -255,8 +264,10 @@ def check_memory(plan: Plan, available_mib: int | None = None) -> None:
         if vm := plan.own_vm:
             over_mib = (needed_mib - int(total_mib * MOST_MEMORY)) // len(vm.nodes) + 1
             key, left_mib = f"guests.{vm}.memory_mib", vm.memory_mib - over_mib
-            way_out = f"each data node must hold {vm}, so write {left_mib} or less"
-            way_out = way_out if left_mib >= own_vm.LEAST_MIB else "use a larger machine"
+            if left_mib >= own_vm.LEAST_MIB:
+                way_out = f"each data node must hold {vm}, so write {left_mib} or less"
+            else:
+                way_out = "use a larger machine"
         elif plan.twin.scale:
             key, way_out = "twin.scale", f"write more than {plan.twin.scale}"
         elif plan.twin:

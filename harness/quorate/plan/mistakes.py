@@ -4,8 +4,6 @@ import difflib
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from enum import Enum
-from itertools import takewhile
-from operator import eq
 from typing import Any, Literal, get_args, get_origin
 
 from pydantic import BaseModel, ValidationError
@@ -34,10 +32,11 @@ Raw = Mapping[str, Any]
 
 def first_of(mistakes: Iterable[str]) -> str:
     """Return the first mistakes as one line, and how many more there are."""
-    found = list(mistakes)
-    more = len(found) - MOST_SHOWN
-    first = (LONG_WORD.sub(lambda word: cut(word[0]), one) for one in found[:MOST_SHOWN])
-    return "; ".join([*first, *([f"and {more} more"] if more > 0 else [])])
+    texts = list(mistakes)
+    shown_texts = [LONG_WORD.sub(lambda word: cut(word[0]), text) for text in texts[:MOST_SHOWN]]
+    if len(texts) > MOST_SHOWN:
+        shown_texts.append(f"and {len(texts) - MOST_SHOWN} more")
+    return "; ".join(shown_texts)
 
 
 def mistakes(model: Model, raw: Raw, errors: ValidationError) -> Iterator[str]:
@@ -49,22 +48,24 @@ def mistakes(model: Model, raw: Raw, errors: ValidationError) -> Iterator[str]:
     listed: set[str] = set()
     for error in errors.errors():
         path = tuple(str(part) for part in error["loc"] if part not in TAGS)
-        if not any(path[:length] in seen for length in range(1, len(path) + 1)):
-            seen.add(path)
-            few = len(seen) <= MOST_SHOWN  # the others are only counted, and there may be thousands
-            text = _mistake(model, raw, path, error) if few else "…"
-            yield f"{'.'.join(map(cut, path))}: {'unknown too' if text in listed else text}"
-            if ONE_OF in text:
-                listed.add(text)
+        if any(path[:length] in seen for length in range(1, len(path) + 1)):
+            continue
+        seen.add(path)
+        is_shown = len(seen) <= MOST_SHOWN  # the others are only counted; there may be thousands
+        text = _explain_error(model, raw, path, error) if is_shown else "…"
+        key = ".".join(map(cut, path))
+        yield f"{key}: unknown too" if text in listed else f"{key}: {text}"
+        if ONE_OF in text:
+            listed.add(text)
 
 
 def keys(model: Model) -> str:
-    """Return what to write for a model."""
+    """Return "a mapping with the keys a, b" for the fields of `model`."""
     return f"a mapping with the keys {', '.join(model.model_fields)}"
 
 
 def shown(value: object) -> str:
-    """Return a value as an error message shows it."""
+    """Return `value` as a short text for an error message."""
     try:
         text = "no value" if value is None else repr(value)
     except ValueError:  # Python refuses to print a number of thousands of digits
@@ -73,81 +74,94 @@ def shown(value: object) -> str:
 
 
 def cut(name: object) -> str:
-    """Return the beginning of a name that is too long for an error message."""
+    """Return `name` as a text, cut off with an ellipsis if it is too long for a message."""
     text = str(name)
     return text if len(text) <= LONGEST_SHOWN else f"{text[:LONGEST_SHOWN]}…"
 
 
-def _mistake(model: Model, raw: Raw, path: Path, error: ErrorDetails) -> str:
-    if instead := _instead(model, raw, path, error):
+def _explain_error(model: Model, raw: Raw, path: Path, error: ErrorDetails) -> str:
+    """Return what is wrong at `path` and what to write, for one `error` of pydantic."""
+    if instead := _advice_for_unknown_key(model, raw, path, error):
         return f"unknown key, {instead}"
-    _, expected = _lookup(model, path)
-    found = "missing" if error["type"] == "missing" else f"found {shown(error['input'])}"
+    _, expected = _expected_at(model, path)
+    problem = "missing" if error["type"] == "missing" else f"found {shown(error['input'])}"
     wants_plain = error["type"] in ("int_type", "float_type", "bool_type")
     if wants_plain and re.fullmatch(r"'(-?\d+(\.\d+)?|true|false)'", repr(error["input"])):
         value, otherwise, way_out = expected.partition(", or ")
-        return f"{found}, write {value}, without quotes{otherwise}{way_out}"
-    return f"{found}, write {expected}"
+        return f"{problem}, write {value}, without quotes{otherwise}{way_out}"
+    return f"{problem}, write {expected}"
 
 
-def _instead(model: Model, raw: Raw, path: Path, error: ErrorDetails) -> str:
+def _advice_for_unknown_key(model: Model, raw: Raw, path: Path, error: ErrorDetails) -> str:
     """Return what to do instead of writing an unknown key; "" for another mistake."""
-    kind, of_key = error["type"], "[key]" in error["loc"]
-    unknown = of_key or kind in UNKNOWN
-    nested = kind == "model_type" and len(path) > 1  # as guests.memory_mib
-    if unknown or nested:
-        places = _places(raw, path, error["input"], 0 if unknown else len(path) - 1)
+    kind, is_about_key = error["type"], "[key]" in error["loc"]
+    is_unknown = is_about_key or kind in UNKNOWN
+    is_misplaced = kind == "model_type" and len(path) > 1  # as guests.memory_mib
+    if is_unknown or is_misplaced:
+        places = _other_places_of_key(raw, path, error["input"], 0 if is_unknown else len(path) - 1)
         if places:
             return f"write {' or '.join(places)}"
-    if of_key and kind == "enum":
+    if is_about_key and kind == "enum":
         return f"write {error['ctx']['expected']}"
     if kind in UNKNOWN:
-        parent, _ = _lookup(model, path[:-1])
-        return _nearest(path[-1], list((parent or model).model_fields))
+        parent, _ = _expected_at(model, path[:-1])
+        return _suggest_key(path[-1], list((parent or model).model_fields))
     return ""
 
 
-def _places(raw: Raw, path: Path, value: object, least: int) -> list[str]:
-    """Return where else the file has this key, for a value of this kind.
+def _other_places_of_key(raw: Raw, path: Path, value: object, least: int) -> list[str]:
+    """Return where else `raw` has the last key of `path`, with the same kind of `value`.
 
     The places are as near as possible, with `least` parts in common.
 
     Example:
         timings.kvm.patience_s, for timings.patience_s
     """
-    same = (one for one, nested in _paths(raw) if nested == isinstance(value, Mapping))
-    others = (one for one in same if one[-1] == path[-1] and one != path)
-    shared = {one: sum(takewhile(bool, map(eq, one, path, strict=False))) for one in others}
-    nearest = max([least, *shared.values()])
-    found = [".".join(one) for one, length in shared.items() if length == nearest]
-    return found if len(found) <= MOST_PLACES else []
+    common_lengths = {}
+    for other, is_mapping in _key_paths(raw):
+        is_same_key = other[-1] == path[-1] and other != path
+        if is_same_key and is_mapping == isinstance(value, Mapping):
+            common_lengths[other] = _common_length(other, path)
+    nearest = max([least, *common_lengths.values()])
+    places = [".".join(other) for other, length in common_lengths.items() if length == nearest]
+    return places if len(places) <= MOST_PLACES else []
 
 
-def _paths(raw: Raw, part: Path = ()) -> Iterator[tuple[Path, bool]]:
+def _common_length(first: Path, second: Path) -> int:
+    """Return how many keys the paths `first` and `second` share at their beginning."""
+    length = 0
+    for first_key, second_key in zip(first, second, strict=False):
+        if first_key != second_key:
+            break
+        length += 1
+    return length
+
+
+def _key_paths(raw: Raw, part: Path = ()) -> Iterator[tuple[Path, bool]]:
     """Yield the path of each key in a nested mapping, and whether its value is a mapping."""
     for key, value in raw.items():
         path = (*part, str(key))
         yield path, isinstance(value, Mapping)
         if isinstance(value, Mapping):
-            yield from _paths(value, path)
+            yield from _key_paths(value, path)
 
 
-def _lookup(model: Model, path: Path) -> tuple[Model | None, str]:
+def _expected_at(model: Model, path: Path) -> tuple[Model | None, str]:
     """Return the model at a path, or None, and a description of the expected value."""
     current: Model | None = model
     expected = "another value"
     for key in path:
         if current and (field := current.model_fields.get(key)):
             current = _model_in(field.annotation)
-            expected = field.description or (
-                keys(current) if current else _choices(field.annotation)
-            )
+            usual = keys(current) if current else _choices(field.annotation)
+            expected = field.description or usual
         elif current:  # an item of a mapping or of a list
             expected = keys(current)
     return current, expected
 
 
-def _nearest(key: str, known: list[str]) -> str:
+def _suggest_key(key: str, known: list[str]) -> str:
+    """Return advice for the unknown `key`: the `known` key most like it, or a list of all."""
     near = difflib.get_close_matches(key, known)
     return f"write {near[0]}" if near else f"{ONE_OF} {', '.join(known)}"
 

@@ -50,31 +50,49 @@ LVM_WORDS = re.compile(
 
 
 def check_names(plan: Plan) -> Iterator[str]:
-    """Yield each mistake as `key: what is wrong; what to write`."""
+    """Yield each name or number of a node, guest or volume that is invalid or used twice."""
     volumes = [name for name in plan.volumes if name not in plan.guests]
     kinds = {"nodes": [*plan.nodes], "guests": [*plan.guests], "volumes": volumes}
-    problems = ((kind, name, _problem(plan, kind, name)) for kind in kinds for name in kinds[kind])
-    wrong = [f"{kind}.{cut(name)}: {problem}" for kind, name, problem in problems if problem]
-    yield from wrong or [*_ambiguous(plan), *_used_twice(plan)] or _refused_by_stack(plan)
+    malformed = [
+        f"{kind}.{cut(name)}: {problem}"
+        for kind, names in kinds.items()
+        for name in names
+        if (problem := _name_problem(plan, kind, name))
+    ]
+    if malformed:
+        yield from malformed
+    elif clashes := [*_clashing_names(plan), *_used_twice(plan)]:
+        yield from clashes
+    else:
+        yield from _refused_by_stack(plan)
 
 
 def _refused_by_stack(plan: Plan) -> Iterator[str]:
-    for node in plan.members if "membership" in plan.stack else ():
-        if node.id > HIGHEST_NODE_ID:
-            yield f"nodes.{node}.id: too high for knet; write {HIGHEST_NODE_ID} or less"
-    for name in plan.volumes if "lvm" in plan.stack else ():
-        if word := LVM_WORDS.search(name):
-            yield f"volumes.{name}: LVM refuses a name with {word[0]}; write another one"
+    """Yield each node id or name in `plan` that knet, LVM or Pacemaker would refuse."""
+    if "membership" in plan.stack:
+        for node in plan.members:
+            if node.id > HIGHEST_NODE_ID:
+                yield f"nodes.{node}.id: too high for knet; write {HIGHEST_NODE_ID} or less"
+    if "lvm" in plan.stack:
+        for name in plan.volumes:
+            if word := LVM_WORDS.search(name):
+                yield f"volumes.{name}: LVM refuses a name with {word[0]}; write another one"
     if "resources" in plan.stack and not plan.twin:
         yield from _refused_ids(plan)
 
 
 def _refused_ids(plan: Plan) -> Iterator[str]:
-    """The template of the CIB has ids of its own, and derives more from each resource's."""
+    """Yield each resource id in `plan` that begins with a digit, or that the CIB has already.
+
+    The template of the CIB has ids of its own, and derives more from each resource's.
+    """
     stated = _resource_ids(plan)
-    taken = {"ping", *plan.nodes, *(["fence-sbd"] if plan.fencing.watchdog_s else [])}
-    taken |= {f"fence-{node}" for node in plan.nodes if not plan.fencing.devices}
-    taken |= {one + suffix for one in (*taken, *stated.values()) for suffix in RESERVED_SUFFIXES}
+    taken = {"ping", *plan.nodes}
+    if plan.fencing.watchdog_s:
+        taken.add("fence-sbd")
+    if not plan.fencing.devices:
+        taken.update(f"fence-{node}" for node in plan.nodes)
+    taken |= {stem + suffix for stem in (*taken, *stated.values()) for suffix in RESERVED_SUFFIXES}
     for key, name in stated.items():
         if name[:1].isdigit():
             yield f"{key}: Pacemaker refuses an id that begins with a digit; write another one"
@@ -83,18 +101,20 @@ def _refused_ids(plan: Plan) -> Iterator[str]:
 
 
 def _used_twice(plan: Plan) -> Iterator[str]:
-    for used in _identifiers(plan):
-        first: dict[object, str] = {}
-        for key, value in used.items():
+    """Yield each id, domain, minor number or port in `plan` that is empty or used twice."""
+    for values in _values_that_must_differ(plan):
+        first_key_of: dict[object, str] = {}
+        for key, value in values.items():
             if not value:
                 yield f"{key}: found {value!r}; write another one, or leave the key out"
-            elif first.setdefault(value, key) != key:
-                yield f"{key}: the same as {first[value]}; write another one"
+            elif first_key_of.setdefault(value, key) != key:
+                yield f"{key}: the same as {first_key_of[value]}; write another one"
 
 
-def _identifiers(plan: Plan) -> Iterator[Mapping[str, object]]:
+def _values_that_must_differ(plan: Plan) -> Iterator[Mapping[str, object]]:
     """Yield the sets of values, by their keys, in which no two may be equal."""
-    guests, volumes = plan.guests.values(), plan.volumes.values() if plan.storage == "drbd" else ()
+    guests = plan.guests.values()
+    volumes = plan.volumes.values() if plan.storage == "drbd" else ()
     yield {f"nodes.{node}.id": node.id for node in plan.nodes.values()}
     yield {f"nodes.{name}": name.lower() for name in plan.nodes}
     yield {f"guests.{guest}.domain": guest.domain for guest in guests if guest.kind == "vm"}
@@ -104,7 +124,9 @@ def _identifiers(plan: Plan) -> Iterator[Mapping[str, object]]:
 
 
 def _resource_ids(plan: Plan) -> dict[str, str]:
-    guests, volumes = plan.guests.values(), plan.volumes.values() if plan.storage == "drbd" else ()
+    """Return the Pacemaker id of each fence device, volume and guest, by its key in `plan`."""
+    guests = plan.guests.values()
+    volumes = plan.volumes.values() if plan.storage == "drbd" else ()
     return {
         **{f"fencing.devices.{name}": name for name in plan.fencing.devices},
         **{f"volumes.{volume}.resource": volume.resource for volume in volumes},
@@ -112,18 +134,21 @@ def _resource_ids(plan: Plan) -> dict[str, str]:
     }
 
 
-def _ambiguous(plan: Plan) -> Iterator[str]:
+def _clashing_names(plan: Plan) -> Iterator[str]:
+    """Yield each name that a node, a guest or a guest's console shares with another one."""
     for name in plan.nodes.keys() & plan.guests.keys():
         yield f"guests.{name}: a node has this name; write another one"
     consoles = Counter(f"{node}-{guest}" for node, guest in product(plan.nodes, plan.guests))
-    for name in (name for name, uses in consoles.items() if uses > 1):
-        yield f"nodes, guests: two guests' consoles are called {name}; write another name"
+    for name, uses in consoles.items():
+        if uses > 1:
+            yield f"nodes, guests: two guests' consoles are called {name}; write another name"
     for node, guest in product(plan.nodes, plan.guests):
         if f"{node}-{guest}" in plan.nodes:
             yield f"nodes.{node}-{guest}: the console of {guest} on {node} has this name too"
 
 
-def _problem(plan: Plan, kind: str, name: str) -> str | None:
+def _name_problem(plan: Plan, kind: str, name: str) -> str | None:
+    """Return why `name` cannot name one of the plan's `kind`, such as "nodes"; or None."""
     pattern, allowed = NAMES[kind]
     if not re.fullmatch(pattern, name):
         return f"write a name of letters, digits, {allowed} characters at most"

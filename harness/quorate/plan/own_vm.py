@@ -29,16 +29,16 @@ REAL = "A copy of your image runs instead of the small VM, and no test shows a n
 
 def with_files(plan: dict[str, Any], file: Path) -> dict[str, Any]:
     """Return a file's content with absolute paths, and with the size and the age of the image."""
-    for guest in _guests(plan).values():
+    for guest in _guest_entries(plan).values():
         for key in ("image", "key", "password_file"):
             if guest.get(key) and isinstance(guest[key], str):
                 guest[key] = str(file.absolute().parent / os.path.expanduser(guest[key]))  # noqa: PTH111  # it never raises
         if isinstance(guest.get("image"), str) and "image_stamp" not in guest:
-            guest["image_mib"], guest["image_stamp"] = measured(Path(guest["image"]))
+            guest["image_mib"], guest["image_stamp"] = image_size_and_stamp(Path(guest["image"]))
     return plan
 
 
-def measured(image: Path) -> tuple[int, str]:
+def image_size_and_stamp(image: Path) -> tuple[int, str]:
     """Return the MiB of the disk in a file, and a stamp that changes with the file; or 0 and ""."""
     with suppress(OSError, ValueError, struct.error):
         if image.is_file():
@@ -50,75 +50,93 @@ def measured(image: Path) -> tuple[int, str]:
 
 
 def with_address(raw: dict[str, Any]) -> dict[str, Any]:
-    """Give that guest the address of its probe, and the first place: most tests take the first."""
-    own = {name: guest for name, guest in _guests(raw).items() if guest.get("image")}
-    for guest in own.values():
-        guest["address"] = _address(guest.get("probe")) or "192.0.2.2"  # `mistakes` names the probe
-    return raw | {"guests": own | raw["guests"]} if own else raw
+    """Return `raw` with the user's own VM as the first guest, at the address of its probe.
+
+    Most tests take the first guest.
+    """
+    with_image = {name: guest for name, guest in _guest_entries(raw).items() if guest.get("image")}
+    for guest in with_image.values():
+        guest["address"] = (
+            _probe_host(guest.get("probe")) or "192.0.2.2"
+        )  # `mistakes` names the probe
+    return raw | {"guests": with_image | raw["guests"]} if with_image else raw
 
 
 def needs(plan: Plan, vm: GuestPlan, stated: Mapping[str, object]) -> dict[str, Any]:
-    """Return the keys of a plan that follow from its image. `stated` is the entry of the VM."""
-    read = plan.twin.devices.get(vm.name, {})
-    keys: dict[str, Any] = {key: read[key] for key in read.keys() - stated.keys()}
-    found: dict[str, Any] = {"guests": {vm.name: keys | {"services": [*vm.write] or ["http"]}}}
+    """Return the plan's keys that follow from the image of `vm`, whose own entry is `stated`."""
+    from_twin = plan.twin.devices.get(vm.name, {})
+    keys: dict[str, Any] = {key: from_twin[key] for key in from_twin.keys() - stated.keys()}
+    implied: dict[str, Any] = {"guests": {vm.name: keys | {"services": [*vm.write] or ["http"]}}}
     if vm.volume:
         size_mib = ceil(min(vm.image_mib, LARGEST_MIB) / EXTENT_MIB) * EXTENT_MIB
         size_mib = max(size_mib, plan.guest_disk_mib)
-        others_mib = sum(v.size_mib for v in plan.volumes.values() if v.name != vm.volume)
-        found["volumes"] = {vm.volume: {"size_mib": size_mib}}
-        found["data_disk_mib"] = max(plan.data_disk_mib, size_mib + 2 * others_mib + 1024)
+        others_mib = sum(
+            volume.size_mib for volume in plan.volumes.values() if volume.name != vm.volume
+        )
+        implied["volumes"] = {vm.volume: {"size_mib": size_mib}}
+        implied["data_disk_mib"] = max(plan.data_disk_mib, size_mib + 2 * others_mib + 1024)
     if not plan.twin.scale:
-        least_mib = node_mib_for(sum(one.memory_mib for one in plan.vms))
+        least_mib = node_mib_for(sum(other.memory_mib for other in plan.vms))
         nodes = (node for node in plan.data_nodes if node.memory_mib < least_mib)
-        found["nodes"] = {node.name: {"memory_mib": least_mib} for node in nodes}
+        implied["nodes"] = {node.name: {"memory_mib": least_mib} for node in nodes}
     if plan.twin:
-        told = [f"{one}: {vm}" for one in (REAL, *plan.twin.unmatched.get(vm.name, ()))]
-        found["twin"] = {"replaced": [*dict.fromkeys([*told, *plan.twin.replaced])]}
-    return found
+        differences = (REAL, *plan.twin.unmatched.get(vm.name, ()))
+        sentences = [f"{difference}: {vm}" for difference in differences]
+        implied["twin"] = {"replaced": [*dict.fromkeys([*sentences, *plan.twin.replaced])]}
+    return implied
 
 
 def gateway_of(plan: Plan, vm: GuestPlan) -> IPv4Interface:
     """Return the address that the hypervisor takes beside the VM, in a network that has both."""
-    lan, near = plan.networks["lan"], IPv4Interface((vm.address, 24)).network
-    usual = plan.gateway("lan") if vm.address in lan else near[-2 if vm.address == near[1] else 1]
-    choices = (IPv4Interface((vm.gateway or usual, bits)) for bits in range(24, -1, -1))
-    return next(one for one in choices if one.network[0] < vm.address < one.network[-1])
+    subnet = IPv4Interface((vm.address, 24)).network
+    if vm.address in plan.networks["lan"]:
+        usual = plan.gateway("lan")
+    elif vm.address == subnet[1]:
+        usual = subnet[-2]
+    else:
+        usual = subnet[1]
+    widening = (IPv4Interface((vm.gateway or usual, bits)) for bits in range(24, -1, -1))
+    return next(
+        gateway for gateway in widening if gateway.network[0] < vm.address < gateway.network[-1]
+    )
 
 
 def mistakes(plan: Plan) -> Iterator[str]:
     """Yield what keeps the lab from running an image."""
     for guest in plan.guests.values():
         if not guest.image:
-            keys = ("format", "probe", "write", "password_file", "login")
-            for key in (key for key in keys if getattr(guest, key)):
-                yield f"guests.{guest}.{key}: is only for your own VM; write its `image` too"
+            for key in ("format", "probe", "write", "password_file", "login"):
+                if getattr(guest, key):
+                    yield f"guests.{guest}.{key}: is only for your own VM; write its `image` too"
         elif guest is not plan.own_vm:
             yield f"guests.{guest}.image: a lab runs one image, that of {plan.own_vm}; remove one"
         else:
-            yield from (f"guests.{guest}.{one}" for one in _mistakes(plan, guest))
+            yield from (f"guests.{guest}.{mistake}" for mistake in _mistakes_of_vm(plan, guest))
 
 
-def _mistakes(plan: Plan, vm: GuestPlan) -> Iterator[str]:
+def _mistakes_of_vm(plan: Plan, vm: GuestPlan) -> Iterator[str]:
+    """Yield the mistakes in the keys of the user's own `vm`, each beginning with its key."""
     if not vm.format:
         yield "format: missing; write raw or qcow2, as the VM's definition says"
     if wrong := _wrong_probe(vm.probe):
         yield f"probe: {wrong}"
     else:
-        yield from _of_network(plan, vm)
+        yield from _network_mistakes(plan, vm)
     if vm.sector_size != 512 and vm.firmware == "bios":
         yield "sector_size: a BIOS boots only from sectors of 512 bytes; write `firmware: uefi`"
     if vm.memory_mib < LEAST_MIB:
         yield f"memory_mib: write the memory of your VM, {LEAST_MIB} or more"
     if bool(vm.login) != bool(vm.key):
         yield "login: write both `login` and `key`, or neither"
-    disk, has_drbd = plan.disk_of(vm), plan.storage == "drbd" and vm.volume and vm.kind == "vm"
+    disk = plan.disk_of(vm)
+    has_drbd = plan.storage == "drbd" and vm.volume and vm.kind == "vm"
     if not has_drbd or vm.disk.thin or vm.disk.mount or disk.folder or disk.group:
         why = "it needs a VM directly on its own DRBD volume, which is not thin"
         yield f"image: {why}; write it into the reference plan instead"
 
 
-def _of_network(plan: Plan, vm: GuestPlan) -> Iterator[str]:
+def _network_mistakes(plan: Plan, vm: GuestPlan) -> Iterator[str]:
+    """Yield why the subnet and gateway of `vm` do not fit beside the lab's networks."""
     gateway = gateway_of(plan, vm)
     taken = {guest.address for guest in plan.guests.values()}
     taken.update(address for node in plan.nodes.values() for address in node.addresses.values())
@@ -130,28 +148,33 @@ def _of_network(plan: Plan, vm: GuestPlan) -> Iterator[str]:
             yield f"probe: {gateway.network} overlaps networks.{name}; give the lab another one"
 
 
-def _address(probe: object) -> str:
+def _probe_host(probe: object) -> str:
+    """Return the IPv4 address in `probe`, or "" if that is no valid probe."""
     is_sound = isinstance(probe, str) and not _wrong_probe(probe)
     return Probed(probe=str(probe)).host if is_sound else ""
 
 
 def _wrong_probe(probe: str) -> str:
-    """Return what is wrong, or "". A name would need DNS, which may answer from outside the lab."""
+    """Return what is wrong with the `probe` of the user's own VM, or "".
+
+    A name would need DNS, which may answer from outside the lab.
+    """
     service = Probed(probe=probe)
     if service.mistake:
         return service.mistake
     if "@" in service.url.netloc:
         return "it has a login; write it without a login"
     try:
-        found = IPv4Address(service.host)
+        address = IPv4Address(service.host)
     except ValueError:
         return "its host is no IPv4 address; write that of the VM, since the lab has no DNS or IPv6"
-    if found.is_loopback or found.is_multicast or found.is_reserved or not found.packed[0]:
-        return f"no client can reach {found}; write the VM's IPv4 address in its network"
+    if address.is_loopback or address.is_multicast or address.is_reserved or not address.packed[0]:
+        return f"no client can reach {address}; write the VM's IPv4 address in its network"
     return ""
 
 
-def _guests(plan: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+def _guest_entries(plan: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
+    """Return those guests of the unvalidated `plan` that are mappings, by their names."""
     guests = plan.get("guests")
     entries = guests.items() if isinstance(guests, dict) else ()
     return {name: guest for name, guest in entries if isinstance(guest, dict)}

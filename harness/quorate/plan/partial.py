@@ -13,7 +13,7 @@ class Partial(StrictModel):
     """A model that may lack fields. A test that reads such a field is skipped."""
 
     def without(self, unknown: Collection[str]) -> Self:
-        """Return a copy that lacks these fields."""
+        """Return a copy that lacks the fields named in `unknown`."""
         copy = self.model_copy()
         for name in unknown:
             vars(copy).pop(name, None)
@@ -22,6 +22,7 @@ class Partial(StrictModel):
     if not TYPE_CHECKING:  # else mypy would accept any attribute
 
         def __getattr__(self, name: str) -> object:
+            """Raise Unsupported for a field that was removed, so that the test is skipped."""
             if name in type(self).__pydantic_fields__:
                 key = f"{to_snake(type(self).__name__)}.{name}"
                 raise Unsupported(f"this needs {key}; the cluster's files state no single value")

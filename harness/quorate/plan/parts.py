@@ -8,16 +8,16 @@ from quorate.plan.mistakes import Raw, cut
 KINDS = ("nodes", "guests")
 
 
-def inherited(own: Raw, reference: Raw, kind: str) -> dict[str, Any]:
-    """Return the nodes or the guests of the reference plan on which a plan builds.
+def inherited(stated: Raw, reference: Raw, kind: str) -> dict[str, Any]:
+    """Return the nodes or guests (`kind`) of `reference` that the plan `stated` inherits.
 
     A plan with a new name lists all that it wants, unless it removes the others with `null`. A plan
     without a version is whole, as the `plan.json` of a lab or a night. So is a twin.
     """
-    names, known = own.get(kind), dict(reference[kind])
+    names, known = stated.get(kind), dict(reference[kind])
     if not isinstance(names, Mapping):
         return known
-    lists_all = names.keys() - known.keys() or "version" not in own or "twin" in own
+    lists_all = names.keys() - known.keys() or "version" not in stated or "twin" in stated
     if lists_all and None not in names.values():
         return {name: known.get(name, {}) for name in names}
     return known
@@ -45,8 +45,8 @@ def wrong_names(base: Raw, overlay: Raw) -> Iterator[str]:
 
 def without_removed(raw: Raw) -> dict[str, Any]:
     """Return a plan without the nodes and guests that are `null`."""
-    return dict(raw) | {
-        kind: {name: part for name, part in raw[kind].items() if part is not None}
-        for kind in KINDS
-        if isinstance(raw.get(kind), Mapping)
-    }
+    plan = dict(raw)
+    for kind in KINDS:
+        if isinstance(raw.get(kind), Mapping):
+            plan[kind] = {name: part for name, part in raw[kind].items() if part is not None}
+    return plan

@@ -66,7 +66,7 @@ def parse(text: str, largest_kib: int = LARGEST_KIB) -> object:
     if len(text) > largest_kib * 1024:
         raise NotPlain(f"larger than {largest_kib} KiB, write less")
     try:
-        return copied(_value(text))
+        return copied(_load_yaml(text))
     except DuplicateKeyError as error:
         raise NotPlain(_duplicate_key(error)) from None
     except ReaderError as error:
@@ -83,7 +83,7 @@ def parse(text: str, largest_kib: int = LARGEST_KIB) -> object:
 def copied(value: Any) -> Any:
     """Return a copy of nested mappings and lists. `deepcopy` takes five times as long."""
     if isinstance(value, dict):
-        return {key: copied(one) for key, one in value.items()}
+        return {key: copied(inner) for key, inner in value.items()}
     return [*map(copied, value)] if isinstance(value, list) else value
 
 
@@ -116,16 +116,22 @@ class _PlainScanner(Scanner):
     _depth = 0
 
     def get_token(self) -> tokens.Token:
+        """Return the next token. Raises NotPlain for an alias, tag, directive or deep nesting."""
         token: tokens.Token = super().get_token()
-        self._depth += isinstance(token, OPENING) - isinstance(token, CLOSING)
-        too_deep = f"more than {DEEPEST} levels, write fewer" if self._depth > DEEPEST else ""
-        if why := REFUSED.get(type(token), too_deep):
+        if isinstance(token, OPENING):
+            self._depth += 1
+        elif isinstance(token, CLOSING):
+            self._depth -= 1
+        why = REFUSED.get(type(token))
+        if not why and self._depth > DEEPEST:
+            why = f"more than {DEEPEST} levels, write fewer"
+        if why:
             raise NotPlain(f"line {token.start_mark.line + 1}: {why}")
         return token
 
 
 @lru_cache(maxsize=64)
-def _value(text: str) -> object:
+def _load_yaml(text: str) -> object:
     """Return the value in YAML 1.2: `1:30` and `yes` are texts, duplicate keys are errors.
 
     A run reads its plan and objectives several times, at a tenth of a second each.
@@ -141,15 +147,16 @@ def _value(text: str) -> object:
 
 
 def _duplicate_key(error: DuplicateKeyError) -> str:
+    """Return the message for `error`, with the line and the name of the repeated key."""
     key = re.match(r'found duplicate key "(.*?)"', str(error.problem))
     name = key[1] if key else "a key"
     return f"line {error.problem_mark.line + 1}: {name} is written twice, remove one of them"
 
 
 def _explain(error: MarkedYAMLError) -> str:
-    """Return the line of a mistake, and what to do."""
-    said = f"{error.context}: {error.problem}"
-    known = next((words for words in MISTAKES if words in said), "")
+    """Return the message for the parser's `error`: its line, and what to write."""
+    parser_message = f"{error.context}: {error.problem}"
+    known = next((words for words in MISTAKES if words in parser_message), "")
     begins = known in BEGINS and error.context_mark
     mark = error.context_mark if begins else error.problem_mark
     return f"line {mark.line + 1}: {MISTAKES.get(known, f'no YAML, {error.problem}')}"

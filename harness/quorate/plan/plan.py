@@ -139,13 +139,20 @@ class Plan(Partial):
         defaults.place_components(self.stack, self.components)
 
     def _name_volumes(self) -> None:
-        volumes = {g.volume: VolumePlan() for g in self.guests.values() if g.volume} | self.volumes
-        stated = {name: v.minor for name, v in volumes.items() if "minor" in v.model_fields_set}
+        """Add a volume for each guest that lacks one, and fill in each volume's defaults."""
+        volumes = {
+            guest.volume: VolumePlan() for guest in self.guests.values() if guest.volume
+        } | self.volumes
+        stated = {
+            name: volume.minor
+            for name, volume in volumes.items()
+            if "minor" in volume.model_fields_set
+        }
         free = (minor for minor in count(1) if minor not in stated.values())
         self.volumes.clear()
         for name, volume in volumes.items():
             minor = stated[name] if name in stated else next(free)
-            pair = defaults.pair_for(name, self.guests.values(), self.data_nodes)
+            pair = defaults.default_replica_nodes(name, self.guests.values(), self.data_nodes)
             self.volumes[name] = volume.named(
                 name,
                 minor=minor,
@@ -163,14 +170,16 @@ class Plan(Partial):
         """What the cluster of this plan is."""
         if self._about:
             return self._about
-        corosync, rings = self.corosync, zip(self.corosync.rings, RING_PORTS, strict=False)
+        corosync = self.corosync
+        rings = zip(corosync.rings, RING_PORTS, strict=False)
         waits = corosync.two_node if corosync.wait_for_all == "default" else corosync.wait_for_all
         routed = (name for name, subnet in self.networks.items() if subnet.prefixlen < DIRECT)
-        token_ms = corosync.token_ms + len(self.members[2:]) * corosync.token_coefficient_ms
+        nodes_after_second = len(self.members[2:])
+        token_ms = corosync.token_ms + nodes_after_second * corosync.token_coefficient_ms
         return Topology(
             name=corosync.cluster_name,
             nodes={node.name: node for node in self.members},
-            qdevices={name: one for name, one in self.nodes.items() if one.role is Role.QDEVICE},
+            qdevices={name: node for name, node in self.nodes.items() if node.role is Role.QDEVICE},
             quorum=Quorum(
                 two_node=corosync.two_node,
                 wait_for_all=waits,
@@ -199,6 +208,7 @@ class Plan(Partial):
         )
 
     def _timers(self, token_ms: int, timings: Timings) -> Timers:
+        """Return the cluster's timers from `token_ms` and `timings`; a twin's own come first."""
         drbd, scale = self.drbd, timings.monitor_scale
         of_drbd = {
             "drbd_ping_int_s": drbd.ping_int_s,
@@ -231,24 +241,32 @@ class Plan(Partial):
 
         It has only what the cluster's files state. A test that reads anything else is skipped.
         """
-        volumes = {name: VolumePlan(**dict(one)) for name, one in topology.volumes.items()}
+        volumes = {name: VolumePlan(**dict(volume)) for name, volume in topology.volumes.items()}
         parts = {
-            "nodes": {n: NodePlan.model_construct(**dict(v)) for n, v in topology.nodes.items()},
-            "guests": {n: GuestPlan.model_construct(**dict(v)) for n, v in topology.guests.items()},
-            "volumes": {name: one.without(["size_mib"]) for name, one in volumes.items()},
+            "nodes": {
+                name: NodePlan.model_construct(**dict(node))
+                for name, node in topology.nodes.items()
+            },
+            "guests": {
+                name: GuestPlan.model_construct(**dict(guest))
+                for name, guest in topology.guests.items()
+            },
+            "volumes": {name: volume.without(["size_mib"]) for name, volume in volumes.items()},
         }
-        same, stated = Topology(**{**dict(topology), **parts}), topology.settings
+        with_plan_parts, stated = Topology(**{**dict(topology), **parts}), topology.settings
         devices, watchdog_s = topology.fencing.devices, topology.fencing.watchdog_s
         fencing = FencingPlan(devices=devices, per_node=False, watchdog_s=watchdog_s)
         known = {
-            **{name: getattr(same, name) for name in (*parts, "storage")},
-            **self._sections(stated, built=False),
-            "timings": self._with_timers(running.timings_of_existing(self.timings.kvm, stated)),
+            **{name: getattr(with_plan_parts, name) for name in (*parts, "storage")},
+            **self._sections_as_stated(stated, built=False),
+            "timings": self._with_kvm_timings(
+                running.timings_of_existing(self.timings.kvm, stated)
+            ),
             "fencing": fencing.without(["delay_s"]),
             "twin": Twin(),
         }
         unknown = type(self).model_fields.keys() - {*known, *OF_THE_RUN}
-        return self._describing(same, known).without(unknown)
+        return self._copy_for_topology(with_plan_parts, known).without(unknown)
 
     def as_running(self, topology: Topology) -> Self:
         """Return this plan with the settings that were read from the cluster that it has built."""
@@ -256,21 +274,26 @@ class Plan(Partial):
             return self
         timings = running.timings_of_lab(self.timings.kvm, topology.settings)
         operations = running.operations_of_lab(self.operations, timings, topology.settings)
-        known = self._sections({**topology.settings, **operations}, built=not self.twin)
-        return self._describing(topology, {**known, "timings": self._with_timers(timings)})
+        known = self._sections_as_stated({**topology.settings, **operations}, built=not self.twin)
+        return self._copy_for_topology(
+            topology, {**known, "timings": self._with_kvm_timings(timings)}
+        )
 
     def timings_with(self, accel: Acceleration) -> Timings:
         """Return the timings, with what the observers need under `accel`."""
         observing = dict(self.timings.tcg) if accel is Acceleration.TCG else {}
         return self.timings.kvm.model_copy(update=observing)
 
-    def _with_timers(self, timings: Timings) -> AllTimings:
+    def _with_kvm_timings(self, timings: Timings) -> AllTimings:
+        """Return the plan's timings, with `timings` in the place of `kvm`."""
         return self.timings.model_copy(update={"kvm": timings})
 
-    def _sections(self, stated: running.Stated, *, built: bool) -> dict[str, Partial]:
+    def _sections_as_stated(self, stated: running.Stated, *, built: bool) -> dict[str, Partial]:
+        """Return the sections that a cluster's files have, with the values `stated` there."""
         return {key: running.section(self.at(key), key, stated, built=built) for key in IN_FILES}
 
-    def _describing(self, topology: Topology, known: Mapping[str, object]) -> Self:
+    def _copy_for_topology(self, topology: Topology, known: Mapping[str, object]) -> Self:
+        """Return a copy of this plan with the `known` fields, whose topology is `topology`."""
         plan = self.model_copy(update=known)
         plan._about = topology
         return plan
@@ -288,7 +311,7 @@ class Plan(Partial):
     @property
     def data_nodes(self) -> tuple[NodePlan, ...]:
         """The nodes that hold replicas and run guests."""
-        return tuple(n for n in self.nodes.values() if n.role is Role.DATA)
+        return tuple(node for node in self.nodes.values() if node.role is Role.DATA)
 
     @property
     def third_machines(self) -> tuple[str, ...]:
@@ -318,15 +341,17 @@ class Plan(Partial):
 
     def at(self, key: str) -> Any:
         """Return the value of a key, as `timings.kvm.patience_s`."""
-        found: Any = self
+        value: Any = self
         for name in key.split("."):
-            found = found[name] if isinstance(found, dict) else getattr(found, name)
-        return found
+            value = value[name] if isinstance(value, dict) else getattr(value, name)
+        return value
 
     def disk_of(self, guest: Guest) -> Disk:
         """Return where a guest's disk lies on its volume, and how QEMU opens it."""
-        own = self.twin.disks.get(guest.name)
-        return own or Disk(cache=self.guest_disk.cache, error_policy=self.guest_disk.error_policy)
+        of_twin = self.twin.disks.get(guest.name)
+        return of_twin or Disk(
+            cache=self.guest_disk.cache, error_policy=self.guest_disk.error_policy
+        )
 
     def packages_of(self, node: Node) -> dict[str, str]:
         """Return a node's packages. A quorum device has the arbitrator's by default."""
@@ -356,11 +381,12 @@ class Plan(Partial):
     def build_digest(self) -> str:
         """Hash of what a checkpoint depends on. The image has what comes from `sources`."""
         of_twin = {"folder", "replaced", "left_out", "devices", "unmatched"}
-        told = {
+        unused: Any = {
             "timings": {"kvm": {"calculation_ms"}, "tcg": True},
             "twin": of_twin,
             "sources": True,
+            "guests": {"__all__": {"password_file"}},
+            "clock_rate": True,
         }
-        unused: Any = told | {"guests": {"__all__": {"password_file"}}, "clock_rate": True}
         built = self.model_dump_json(exclude=unused)
         return hashlib.sha256(built.encode()).hexdigest()[:16]

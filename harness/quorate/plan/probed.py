@@ -42,7 +42,7 @@ class Probed(StrictModel):
         return cls(probe=vm.probe, write=[*vm.write], password_file=vm.password_file)
 
     def guest(self, services: Iterable[str], like: Guest | None = None) -> ProbedGuest:
-        """Return the guest whose clients use these services with this login."""
+        """Return a guest with this probe and `services`, and any other fields of `like`."""
         keys: dict[str, Any] = dict(like or Guest(address=self.host), services=tuple(services))
         guest = ProbedGuest(**keys, probe=self.probe, password_file=self.password_file)
         return guest.named(like.name) if like else guest
@@ -61,8 +61,10 @@ class Probed(StrictModel):
     def protocol(self) -> str:
         """What the server at the probe's port speaks: a value of `USUAL_PORTS`, or ""."""
         scheme, port = self.url.scheme, self.url.port
-        named = USUAL_PORTS.get(port or 0) if scheme == "tcp" else OTHER_NAMES.get(scheme, scheme)
-        return named if port and named and named in USUAL_PORTS.values() else ""
+        if not port:
+            return ""
+        protocol = USUAL_PORTS.get(port, "") if scheme == "tcp" else OTHER_NAMES.get(scheme, scheme)
+        return protocol if protocol in USUAL_PORTS.values() else ""
 
     @property
     def mistake(self) -> str:
@@ -77,16 +79,23 @@ class Probed(StrictModel):
             url = self.url
         except ValueError:
             return "its host has wrong brackets; write an IPv6 address as [2001:db8::1]"
-        return _wrong_place(url) or ("" if url.scheme in ("http", "https") else _wrong_form(url))
+        if mistake := _wrong_host_or_port(url):
+            return mistake
+        return "" if url.scheme in ("http", "https") else _wrong_for_scheme(url)
 
 
 def probed_by(guests: Iterable[Guest]) -> dict[str, Literal["port", "ping"]]:
-    """Return by name those of `guests` whose probe asks no server, with what it asks."""
-    schemes = {g.name: urlsplit(g.probe).scheme for g in guests if isinstance(g, ProbedGuest)}
+    """Return "port" or "ping" for each of `guests` whose probe asks no server, by name."""
+    schemes = {
+        guest.name: urlsplit(guest.probe).scheme
+        for guest in guests
+        if isinstance(guest, ProbedGuest)
+    }
     return {name: NO_SERVER[scheme] for name, scheme in schemes.items() if scheme in NO_SERVER}
 
 
-def _wrong_place(url: SplitResult) -> str:
+def _wrong_host_or_port(url: SplitResult) -> str:
+    """Return what is wrong with the host or the port of `url`, or ""."""
     if url.netloc.rpartition("@")[2].count(":") > 1 and "[" not in url.netloc:
         return "its host has colons; write an IPv6 address in brackets, as [2001:db8::1]"
     if not re.match(HOST, url.hostname or ""):
@@ -98,7 +107,8 @@ def _wrong_place(url: SplitResult) -> str:
     return "" if has_port else "its port is wrong; write a number from 1 to 65535"
 
 
-def _wrong_form(url: SplitResult) -> str:
+def _wrong_for_scheme(url: SplitResult) -> str:
+    """Return what `url` has or lacks that its scheme, which is not HTTP, rules out; or ""."""
     if url.username or url.password:
         return "it has a login; remove that, and write `password_file` for a database"
     if url.path not in ("", "/") or url.query:

@@ -16,7 +16,8 @@ def schema() -> str:
     whole: dict[str, Any] = Plan.model_json_schema()
     for part in (whole, *whole["$defs"].values()):
         part.pop("required", None)
-    for parts in (whole["properties"][kind] for kind in KINDS):  # `null` removes one
+    for kind in KINDS:  # `null` removes a node or a guest
+        parts = whole["properties"][kind]
         parts["additionalProperties"] = {"anyOf": [parts["additionalProperties"], {"type": "null"}]}
     return json.dumps(whole, indent=1) + "\n"
 

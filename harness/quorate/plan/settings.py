@@ -14,15 +14,16 @@ from quorate.plan.strict_yaml import StrictModel
 DAY_S = 86400
 
 
-def _seconds(least: int, most: int = DAY_S) -> str:
+def _describe_seconds(least: int, most: int = DAY_S) -> str:
+    """Return the description of a field that takes whole seconds from `least` to `most`."""
     return f"whole seconds from {least} to {most}"
 
 
-Duration = Annotated[int, Field(ge=1, le=DAY_S, description=_seconds(1))]
+Duration = Annotated[int, Field(ge=1, le=DAY_S, description=_describe_seconds(1))]
 Score = Annotated[int, Field(ge=0, le=1_000_000, description="a score from 0 to 1000000")]
 Rate = Annotated[int, Field(ge=1, le=4000, description="MiB a second from 1 to 4000")]
 Switch = Annotated[bool, Field(description="true or false")]
-Delay = Annotated[int, Field(ge=0, le=3600, description=_seconds(0, 3600))]
+Delay = Annotated[int, Field(ge=0, le=3600, description=_describe_seconds(0, 3600))]
 Primaries = Annotated[int, Field(ge=1, le=2, description="1 or 2")]
 Id = Annotated[
     str,
@@ -92,7 +93,7 @@ class Drbd(Partial):
     """Highest rate of a resynchronisation."""
     verify_alg: Literal["crc32c", "md5", "sha1"]
     """The checksum of `drbdadm verify`."""
-    ping_int_s: int = Field(ge=1, le=120, description=_seconds(1, 120))
+    ping_int_s: int = Field(ge=1, le=120, description=_describe_seconds(1, 120))
     """Idle time after which DRBD asks whether its peer is alive."""
     ko_count: int = Field(ge=0, le=200, description="a count from 0 to 200")
     """DRBD drops a peer whose disk has not finished a write after so many `timeout`. 0 is never."""
@@ -121,7 +122,7 @@ class Pacemaker(Partial):
     """Score for staying where it runs. Above `preference`, a guest does not fail back."""
     migration_threshold: int = Field(ge=0, le=1_000_000, description="a count from 0 to 1000000")
     """Failures after which a resource leaves its node. 0 means never."""
-    failure_timeout_s: int = Field(ge=0, le=DAY_S, description=_seconds(0))
+    failure_timeout_s: int = Field(ge=0, le=DAY_S, description=_describe_seconds(0))
     """Time after which Pacemaker forgets a failure. 0 means never."""
     preference: Score
     """Score of a guest for its preferred node."""
@@ -135,9 +136,9 @@ class Ping(Partial):
 
     attempts: int = Field(ge=1, le=10, description="a count from 1 to 10")
     """Pings in each monitor."""
-    timeout_s: int = Field(ge=1, le=60, description=_seconds(1, 60))
+    timeout_s: int = Field(ge=1, le=60, description=_describe_seconds(1, 60))
     """Timeout of each ping."""
-    failure_timeout_s: int = Field(ge=0, le=DAY_S, description=_seconds(0))
+    failure_timeout_s: int = Field(ge=0, le=DAY_S, description=_describe_seconds(0))
     """Time after which Pacemaker forgets a failure of the agent. 0 means never."""
     enabled: Switch = True
     """Whether the cluster has the agent, and the rule that moves guests by it."""
@@ -245,20 +246,20 @@ class Timings(Observing):
     """Factor of the monitor intervals in `Operations`."""
     resync_scale: float = Field(gt=0, le=1, description="a factor above 0, at most 1")
     """Factor of the rates in `Drbd`."""
-    stonith_timeout_s: int = Field(ge=1, le=3600, description=_seconds(1, 3600))
+    stonith_timeout_s: int = Field(ge=1, le=3600, description=_describe_seconds(1, 3600))
     """Timeout of a fencing."""
-    ping_dampen_s: int = Field(ge=0, le=3600, description=_seconds(0, 3600))
+    ping_dampen_s: int = Field(ge=0, le=3600, description=_describe_seconds(0, 3600))
     """Delay before Pacemaker acts on a lost ping target."""
     load_threshold_percent: int = Field(ge=0, le=100, description="percent from 0 to 100")
     """CPU load of a node above which Pacemaker runs fewer operations there at a time. 0 turns it
     off."""
-    quorum_stop_s: int = Field(ge=1, le=600, description=_seconds(1, 600))
+    quorum_stop_s: int = Field(ge=1, le=600, description=_describe_seconds(1, 600))
     """Limit for the time in which a guest still runs on a node that has lost quorum."""
-    patience_s: int = Field(ge=10, le=3600, description=_seconds(10, 3600))
+    patience_s: int = Field(ge=10, le=3600, description=_describe_seconds(10, 3600))
     """Limit of a test's waits: until a node is fenced, a guest runs, or a client is answered."""
-    boot_delay_s: int = Field(default=0, ge=0, le=600, description=_seconds(0, 600))
+    boot_delay_s: int = Field(default=0, ge=0, le=600, description=_describe_seconds(0, 600))
     """Time from power-on until a node's kernel starts, as a server's firmware takes."""
-    rejoin_patience_s: int = Field(ge=10, le=3600, description=_seconds(10, 3600))
+    rejoin_patience_s: int = Field(ge=10, le=3600, description=_describe_seconds(10, 3600))
     """Limit for a node to boot, rejoin and resynchronize, until the cluster is settled."""
 
     @property

@@ -23,7 +23,7 @@ CACHE_MIB = 256
 
 
 def node_mib_for(vms_mib: int) -> int:
-    """Return the memory of a twin's data node whose VMs take so much, with their QEMU."""
+    """Return the MiB of a twin's data node whose VMs take `vms_mib`, with their QEMU."""
     return OVERHEAD_MIB + CACHE_MIB + vms_mib
 
 
@@ -61,9 +61,11 @@ class Sizes:
 
     @property
     def unknown(self) -> list[str]:
-        """The data nodes of a twin that hold any VMs, because no file states the real sizes."""
+        """The data nodes of a twin whose real memory no file states. They hold any VMs."""
         twin = self.plan.twin
-        return [n.name for n in self.plan.data_nodes if twin and n.name not in twin.node_mib]
+        return [
+            node.name for node in self.plan.data_nodes if twin and node.name not in twin.node_mib
+        ]
 
     @property
     def are_enforced(self) -> bool:
@@ -73,7 +75,7 @@ class Sizes:
         return any(node.guests_mib < self.need_mib(node) for node in self.plan.data_nodes)
 
     def vm_mib(self, vm: GuestPlan) -> int:
-        """Return the memory of a VM."""
+        """Return the MiB that `vm` gets in the lab."""
         if vm.image or not (scale := self.plan.twin.scale):
             return vm.memory_mib
         return max(GUEST_MIB, vm.memory_mib // scale) if self.are_enforced else GUEST_MIB

@@ -38,23 +38,23 @@ class PackageSource(StrictModel):
 
     @property
     def debs(self) -> list[Path]:
-        """The packages in its folder."""
+        """The .deb files in the source's folder."""
         return sorted(Path(self.folder).glob("*.deb")) if self.folder else []
 
     @property
     def line(self) -> str:
-        """The URL, the suite and the components of its apt source."""
-        found = APT.fullmatch(OPTIONS.sub("", self.apt, count=1).strip())
-        return found[1] if found else ""
+        """The URL, the suite and the components in `apt`; "" if that is malformed."""
+        match = APT.fullmatch(OPTIONS.sub("", self.apt, count=1).strip())
+        return match[1] if match else ""
 
     @property
     def options(self) -> set[str]:
-        """The words in the brackets of its apt source."""
+        """The options in the brackets of `apt`."""
         return {*OPTIONS.findall(self.apt)[0].split()}
 
     @property
     def may_have_expired(self) -> bool:
-        """Whether apt shall take its lists after their last day."""
+        """Whether apt shall take the source's lists after their last day."""
         return EXPIRED in self.options
 
 
@@ -62,7 +62,7 @@ Sources = Mapping[str, PackageSource]
 
 
 def wrong_sources(sources: Sources) -> Iterator[str]:
-    """Yield each mistake, with what to write."""
+    """Yield each mistake in the package `sources`, with what to write."""
     for name, source in sources.items():
         key = f"sources.{name}"
         if bool(source.folder) == bool(source.apt) or (source.folder and source.key):
@@ -82,7 +82,10 @@ def wrong_sources(sources: Sources) -> Iterator[str]:
 
 
 def _why_no_key(file: Path) -> str:
-    """Return "" if a file begins with the packet of a public key (RFC 9580), also in armor."""
+    """Return why `file` is no public key of OpenPGP, or "" if it is one.
+
+    A key begins with its packet (RFC 9580), also in armor.
+    """
     try:
         content = file.read_bytes()
         if armored := ARMORED.search(content):
@@ -95,19 +98,24 @@ def _why_no_key(file: Path) -> str:
 def anchored(content: dict[str, Any], file: Path) -> dict[str, Any]:
     """Return the content of a file, with absolute paths in its `sources`."""
     sources = content.get("sources")
-    for source in sources.values() if isinstance(sources, dict) else ():
-        for key in ("folder", "key") if isinstance(source, dict) else ():
+    if not isinstance(sources, dict):
+        return content
+    for source in sources.values():
+        if not isinstance(source, dict):
+            continue
+        for key in ("folder", "key"):
             if source.get(key) and isinstance(source[key], str):
                 source[key] = str(file.absolute().parent / Path(source[key]).expanduser())
     return content
 
 
 def digest_of_sources(sources: Sources) -> str:
-    """Return a digest of their lines, keys and packages; "" without any."""
+    """Return a digest of the lines, keys and packages of `sources`; "" without any."""
     total = hashlib.sha256()
     for source in sources.values():
         total.update(source.line.encode())
-        for file in [Path(source.key)] if source.key else source.debs:
+        files = [Path(source.key)] if source.key else source.debs
+        for file in files:
             with file.open("rb") as content:
                 total.update(hashlib.file_digest(content, "sha256").digest())
     return total.hexdigest()[:12] if sources else ""

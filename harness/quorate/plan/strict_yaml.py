@@ -23,7 +23,7 @@ class StrictModel(BaseModel):
 
     @field_validator("*", mode="before")
     @classmethod
-    def _value(cls, value: object) -> object:
+    def _reject_empty_value(cls, value: object) -> object:
         """Reject a key without a value, even if the key is optional."""
         if value is None:
             raise PydanticCustomError("no_value", "no value")

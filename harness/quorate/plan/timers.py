@@ -82,7 +82,7 @@ class Timers(StrictModel):
 
     @property
     def late_disconnect_s(self) -> float:
-        """How much later than Corosync it does that."""
+        """How many seconds later than Corosync DRBD drops a silent peer."""
         return max(0.0, self.disconnect_s - self.membership_s)
 
     @property
@@ -93,7 +93,7 @@ class Timers(StrictModel):
 
     @property
     def after_fencing_s(self) -> float:
-        """The part of that time which comes after the fencing."""
+        """The part of `held_writes_s` that comes after the fencing."""
         return max(0.0, self.held_writes_s - self.membership_s - self.fence_delay_s)
 
     @property
@@ -107,7 +107,9 @@ class Timers(StrictModel):
         return START_S * max(0, self.starts - 1)
 
     def with_starts_of(self, changed: Timers) -> Timers:
-        """Return the timers for the limits of a change: these, so that a bad one fails.
+        """Return these timers, with the number of starts of `changed` if that is larger.
+
+        A change is judged by the old timers, so that a bad one fails.
 
         Only a further VM gets its time to start.
         """

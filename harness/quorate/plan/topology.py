@@ -100,7 +100,7 @@ class Topology(StrictModel):
         """Give each element its name. A guest has it in Pacemaker and libvirt too, by default."""
         for nodes in (self.nodes, self.qdevices):
             nodes.update({name: node.named(name) for name, node in nodes.items()})
-        self.volumes.update({name: one.named(name) for name, one in self.volumes.items()})
+        self.volumes.update({name: volume.named(name) for name, volume in self.volumes.items()})
         for name, guest in self.guests.items():
             self.guests[name] = guest.named(name, resource=name, domain=name)
         attach(self.guests, self.volumes, self.storage, self.data_nodes)
@@ -133,13 +133,16 @@ class Topology(StrictModel):
     @property
     def disks(self) -> dict[str, Volume]:
         """The volumes as snapshots and records name them: by each guest, or else by themselves."""
-        used = {name: guest.disk for name, guest in self.guests.items() if guest.volume}
-        spare = (one for one in self.volumes.values() if not self.guests_on(one))
-        return used | {f"volume {v}" if v.name in self.guests else v.name: v for v in spare}
+        disks = {name: guest.disk for name, guest in self.guests.items() if guest.volume}
+        for volume in self.volumes.values():
+            if not self.guests_on(volume):
+                name = f"volume {volume}" if volume.name in self.guests else volume.name
+                disks[name] = volume
+        return disks
 
     @property
     def ignores_quorum(self) -> bool:
-        """Whether it has two nodes that go on without quorum, as was usual before `two_node`."""
+        """Whether two nodes go on without quorum, as was usual before `two_node`."""
         return self.quorum.policy == "ignore" and len(self.machines) == 2
 
     def with_settings(self, read: Topology) -> Self:
@@ -149,8 +152,8 @@ class Topology(StrictModel):
         Only a twin's tiebreakers depend on its packages.
         """
         volumes = {
-            name: one.model_copy(update={"diskless": read.volumes[name].diskless})
-            for name, one in self.volumes.items()
+            name: volume.model_copy(update={"diskless": read.volumes[name].diskless})
+            for name, volume in self.volumes.items()
             if name in read.volumes and not self.from_templates
         }
         return self.model_copy(
@@ -172,12 +175,16 @@ class Topology(StrictModel):
         Example:
             cluster.topology.monitor("drbd", promoted=True).interval_s
         """
-        ids = {guest.resource for guest in self.guests.values() if "guest" in kinds}
-        chosen = (one for name, one in self.resources.items() if one.kind in kinds or name in ids)
-        found = [m for one in chosen for m in one.monitors if promoted in (None, m.promoted)]
+        guest_ids = {guest.resource for guest in self.guests.values() if "guest" in kinds}
+        monitors: list[Monitor] = []
+        for name, resource in self.resources.items():
+            if resource.kind in kinds or name in guest_ids:
+                monitors += resource.monitors
+        if promoted is not None:
+            monitors = [monitor for monitor in monitors if monitor.promoted == promoted]
         return Monitor(
-            interval_s=max((one.interval_s for one in found), default=0),
-            timeout_s=max((one.timeout_s for one in found), default=0),
+            interval_s=max((monitor.interval_s for monitor in monitors), default=0),
+            timeout_s=max((monitor.timeout_s for monitor in monitors), default=0),
             promoted=bool(promoted),
         )
 
@@ -194,22 +201,28 @@ class Topology(StrictModel):
         return [guest for guest in self.guests.values() if guest.volume == volume.name]
 
     def is_majority(self, names: Collection[str]) -> bool:
-        """Return whether these machines have quorum, so that no others can have it."""
+        """Return whether the machines `names` have quorum, so that no others can have it."""
         return self._has_quorum(names, two_node=False)
 
     def may_be_quorate(self, names: Collection[str]) -> bool:
-        """Return whether these members can have quorum, with `two_node` or the device's vote."""
+        """Return whether the members `names` can have quorum, with `two_node` or a qdevice."""
         return self._has_quorum({*names, *self.qdevices}, two_node=self.quorum.two_node)
 
     def keeps_quorum_without(self, lost: Collection[str]) -> bool:
-        """Return whether the other machines go on when these are lost."""
+        """Return whether the other machines go on without the machines `lost`."""
         left = self.machines.keys() - lost
         return self.ignores_quorum or self._has_quorum(left, two_node=self.quorum.two_node)
 
     def _has_quorum(self, names: Collection[str], *, two_node: bool) -> bool:
+        """Return whether the machines `names` have quorum, with or without `two_node`."""
         ids = {name: str(number) for number, name in enumerate(self.machines, start=1)}
-        of = {ids[name]: node.votes for name, node in self.machines.items()}
+        votes_by_id = {ids[name]: node.votes for name, node in self.machines.items()}
         winner = ids.get(self.quorum.tie_breaker, "")
-        flags = [TWO_NODE] * two_node + [TIE_BREAKER] * bool(winner)
-        votes = Votes(of, sum(of.values()), len(of), flags, lambda _: winner)
+        flags = []
+        if two_node:
+            flags.append(TWO_NODE)
+        if winner:
+            flags.append(TIE_BREAKER)
+        total = sum(votes_by_id.values())
+        votes = Votes(votes_by_id, total, len(votes_by_id), flags, lambda _: winner)
         return not votes.lack({ids[name] for name in names if name in ids})

@@ -49,15 +49,15 @@ class Disk(StrictModel):
 
     @property
     def is_clustered(self) -> bool:
-        """Whether all nodes may mount its file system at once."""
+        """Whether all nodes may mount the disk's file system at once."""
         return self.fstype != "ext4"
 
     def device(self, volume: str) -> str:
-        """Return the block device with the disk or its file system, given that of the volume."""
+        """Return the block device that holds the disk, given the path of the `volume` below it."""
         return f"/dev/{self.group}/{self.logical_volume}" if self.group else volume
 
     def path(self, volume: str, guest: str) -> str:
-        """Return what QEMU opens."""
+        """Return the file or device that QEMU opens for `guest`, whose device is `volume`."""
         return f"{self.folder}/{guest}.img" if self.folder else self.device(volume)
 
     def records(self, service: str) -> str:
@@ -65,7 +65,7 @@ class Disk(StrictModel):
         return f"{self.folder}/{service}.records"
 
     def pgdata(self, service: str) -> str:
-        """Return the data directory of its PostgreSQL."""
+        """Return the data directory of the PostgreSQL of `service`."""
         return f"{self.folder}/{service}.pgdata"
 
 
@@ -79,7 +79,7 @@ class Page(StrictModel):
 
     @staticmethod
     def local(address: object) -> str:
-        """Return where an agent reads the page, also before the service has its address."""
+        """Return the loopback address at which an agent reads the page served at `address`."""
         return f"127.{str(address).partition('.')[2]}"
 
 
@@ -140,24 +140,24 @@ class Twin(StrictModel):
     """Without the stand-in, the nodes that get the twin's file `fence-peer`."""
     folder: str = ""
     digest: str = ""
-    """Of the files, so that an edit gives a new checkpoint. `located` sets it and the folder."""
+    """Of the files, so that an edit gives a new checkpoint. Loading sets it and the folder."""
 
     def __bool__(self) -> bool:
         return bool(self.of)
 
     @property
     def files(self) -> tuple[str, ...]:
-        """The names of its files with the cluster's configuration."""
-        return _files(has_drbd_9=self.has_drbd_9, has_wrapper=self.wrapper_on) if self else ()
+        """The names of the twin's files with the cluster's configuration."""
+        return _file_names(has_drbd_9=self.has_drbd_9, has_wrapper=self.wrapper_on) if self else ()
 
     @property
     def is_former(self) -> bool:
-        """Whether it is from 0.5.0 or earlier. Each later twin states its versions."""
+        """Whether the twin is from 0.5.0 or earlier. Each later twin states its versions."""
         return bool(self) and "versions" not in self.model_fields_set
 
     @property
     def without_sizes(self) -> str:
-        """Why it has the lab's sizes instead of the real ones, and the way out; or ""."""
+        """Why the twin has the lab's sizes instead of the real ones, and the way out; or ""."""
         if not self or self.scale:
             return ""
         sizes, again = "the lab's sizes, not your real ones", "make it again with `quorate twin`"
@@ -166,25 +166,31 @@ class Twin(StrictModel):
         return f"this twin has {sizes}; {again}, of VMs alone and with the `virsh dumpxml` of each"
 
     def changeable(self, keys: list[str]) -> list[str]:
-        """Return which of the components' keys a change may set. Files have only some settings."""
+        """Return which of the plan's `keys` a change may set. A twin's files have only some."""
         if not self:
             return [key for key in keys if not key.startswith("twin.")]
         in_files = (*IN_FILES, "timings", "fencing")
         return [*self.as_read, *(key for key in keys if not key.startswith(in_files))]
 
     def text(self, name: str) -> str:
-        """Return one of its files."""
+        """Return the text of the twin's file `name`."""
         return Path(self.folder, name).read_text("utf-8-sig", errors="replace")
 
     def configured(self, path: str) -> list[etree._Element]:
-        """Return elements of its CIB's configuration; none in a plan that is no twin."""
+        """Return the elements at `path` in the twin's CIB configuration; none if it is no twin."""
         if not self.folder:
             return []
         return etree.fromstring(self.text(CIB).encode()).findall(f"configuration/{path}")
 
 
-def _files(*, has_drbd_9: object, has_wrapper: object) -> tuple[str, ...]:
-    return CIB, COROSYNC, DRBD, *[DRBD_9] * bool(has_drbd_9), *[WRAPPER] * bool(has_wrapper)
+def _file_names(*, has_drbd_9: object, has_wrapper: object) -> tuple[str, ...]:
+    """Return the names of a twin's configuration files, in the order of its digest."""
+    files = [CIB, COROSYNC, DRBD]
+    if has_drbd_9:
+        files.append(DRBD_9)
+    if has_wrapper:
+        files.append(WRAPPER)
+    return tuple(files)
 
 
 def plan_file(path: Path) -> Path:
@@ -195,8 +201,8 @@ def plan_file(path: Path) -> Path:
         return path
 
 
-def located(plan: dict[str, Any], file: Path) -> dict[str, Any]:
-    """Return the content of a plan's file; that of a twin with its folder and digest.
+def with_folder_and_digest(plan: dict[str, Any], file: Path) -> dict[str, Any]:
+    """Return the content `plan` of `file`; a twin also gets its folder and its files' digest.
 
     Raises:
         InputError: a file of the twin is missing.
@@ -204,11 +210,11 @@ def located(plan: dict[str, Any], file: Path) -> dict[str, Any]:
     twin, folder = plan.get("twin"), file.absolute().parent
     if not isinstance(twin, dict):
         return plan
-    plan = _migrated(plan)
+    plan = _with_current_keys(plan)
     if "folder" in twin:
         return plan
     try:
-        names = _files(has_drbd_9=twin.get("has_drbd_9"), has_wrapper=twin.get("wrapper_on"))
+        names = _file_names(has_drbd_9=twin.get("has_drbd_9"), has_wrapper=twin.get("wrapper_on"))
         files = b"\0".join((folder / name).read_bytes() for name in names)
     except OSError as error:
         raise InputError(f"{error.filename}: {error.strerror}; type `quorate twin` again") from None
@@ -216,7 +222,7 @@ def located(plan: dict[str, Any], file: Path) -> dict[str, Any]:
     return plan | {"twin": twin | {"folder": str(folder), "digest": digest}}
 
 
-def _migrated(twin: dict[str, Any]) -> dict[str, Any]:
+def _with_current_keys(twin: dict[str, Any]) -> dict[str, Any]:
     """Return a twin of 0.8.0 or earlier in today's keys. Its `kvm` held for the observers too."""
     timings = twin.get("timings")
     if "hardware_timers" not in twin or not isinstance(timings, dict):
@@ -227,41 +233,61 @@ def _migrated(twin: dict[str, Any]) -> dict[str, Any]:
     return others | {"timings": timings | {"tcg": observing}}
 
 
-def evened(twin: Twin, overlays: Sequence[Raw]) -> dict[str, str]:
-    """Return `as_read` for each mixed setting that an overlay states. Any value then overrides."""
-    return {key: "mixed" for key in twin.mixed if any(_states(part, key) for part in overlays)}
+def overridden_mixed_settings(twin: Twin, overlays: Sequence[Raw]) -> dict[str, str]:
+    """Return "mixed" for each setting that differs between resources and that `overlays` set.
+
+    As entries of `as_read`, these equal no value, so that any value overrides the files.
+    """
+    return {key: "mixed" for key in twin.mixed if any(_sets_key(part, key) for part in overlays)}
 
 
-def sized(twin: Twin, nodes: Iterable[str], overlays: Sequence[Raw]) -> dict[str, int]:
-    """Return `node_mib` for each node whose real memory only an overlay states."""
-    stated = (part.get("nodes", {}) for part in overlays if twin.scale)
-    names = {name for part in stated for name in part if "memory_mib" in (part[name] or ())}
+def nodes_sized_by_overlays(
+    twin: Twin, nodes: Iterable[str], overlays: Sequence[Raw]
+) -> dict[str, int]:
+    """Return a `node_mib` of 0 for each of `nodes` whose real memory only `overlays` state."""
+    if not twin.scale:
+        return {}
+    names = set()
+    for overlay in overlays:
+        for name, node in overlay.get("nodes", {}).items():
+            if node and "memory_mib" in node:
+                names.add(name)
     return dict.fromkeys(names.intersection(nodes) - twin.node_mib.keys(), 0)
 
 
 def states_a_size(overlay: Raw) -> bool:
     """Return whether an overlay sets the memory of a node or a VM."""
-    parts = (one for kind in ("nodes", "guests") for one in (overlay.get(kind) or {}).values())
-    return any(isinstance(one, Mapping) and "memory_mib" in one for one in parts)
+    for kind in ("nodes", "guests"):
+        for machine in (overlay.get(kind) or {}).values():
+            if isinstance(machine, Mapping) and "memory_mib" in machine:
+                return True
+    return False
 
 
 def foreign_names(raw: Raw, overlay: Raw) -> Iterator[str]:
     """Yield each node and VM of an overlay that a twin does not have. Its files would lack it."""
+    if not raw.get("twin"):
+        return
     for kind, word in (("nodes", "node"), ("guests", "VM")):
-        names = overlay.get(kind) if raw.get("twin") else None
-        for name in names if isinstance(names, Mapping) else ():
+        names = overlay.get(kind)
+        if not isinstance(names, Mapping):
+            continue
+        for name in names:
             if name not in raw[kind]:
                 has = f"the twin has no {word} {cut(name)}; it has {', '.join(raw[kind])}"
                 yield f"{kind}: {has}; to add one, edit a copy of your files, and use --against"
 
 
-def _states(overlay: Raw, key: str) -> bool:
+def _sets_key(overlay: Raw, key: str) -> bool:
+    """Return whether `overlay` has a value for the dotted `key`."""
     name, _, rest = key.partition(".")
-    return name in overlay and (not rest or _states(overlay[name], rest))
+    return name in overlay and (not rest or _sets_key(overlay[name], rest))
 
 
 def without_effect(twin: Twin, overlay: Raw) -> Iterator[str]:
     """Yield a mistake for each setting that would not reach the files of a twin."""
-    for key in (f"{section}.{name}" for section in IN_FILES for name in overlay.get(section, ())):
-        if key not in twin.as_read:
-            yield f"{key}: this twin has no such setting; edit its files in {twin.folder}"
+    for section in IN_FILES:
+        for name in overlay.get(section, ()):
+            key = f"{section}.{name}"
+            if key not in twin.as_read:
+                yield f"{key}: this twin has no such setting; edit its files in {twin.folder}"
