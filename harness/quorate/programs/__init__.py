@@ -1,4 +1,12 @@
-"""The programs that an administrator copies to the nodes. They use only the standard library."""
+"""The programs that an administrator copies to the nodes. They use only the standard library.
+
+In come their sources, which lie in this folder. Out come the files for /usr/local/sbin on a node;
+see `node_files`. Each program reads a command line there, and asks the running cluster.
+
+To read a program, begin with the `cli.py` in its package: `safe/` says whether a step is safe,
+`quorate_migrate/` brings a VM into the cluster, and `quorate_edit/` edits a node's configuration.
+`quorate-disk` is one shell script, which copies and verifies a disk.
+"""
 
 import os
 import shutil
@@ -35,6 +43,6 @@ def node_files() -> dict[str, bytes]:
 
     quorate-migrate has a quorate-safe of its own, so that the two are always of one release.
     """
-    written = [*FOLDER.glob("quorate_migrate/*.py"), *(FOLDER / name for name in COMMANDS[1:])]
-    made = dict.fromkeys(("quorate-safe", "quorate_migrate/quorate-safe"), quorate_safe())
-    return made | {str(file.relative_to(FOLDER)): file.read_bytes() for file in written}
+    sources = [*FOLDER.glob("quorate_migrate/*.py"), *(FOLDER / name for name in COMMANDS[1:])]
+    archives = dict.fromkeys(("quorate-safe", "quorate_migrate/quorate-safe"), quorate_safe())
+    return archives | {str(file.relative_to(FOLDER)): file.read_bytes() for file in sources}

@@ -17,10 +17,10 @@ ROOT_TYPES = {"ext2": "ro", **dict.fromkeys(("ext3", "ext4", "xfs"), "ro,norecov
 def physical(target: str, dry_run: bool) -> None:
     """Make the copy of a physical machine boot from a virtio disk."""
     quorate_disk("require-free", target, "0")
-    if not _probe(target, 0, "PTTYPE"):
+    if not _blkid_value(target, 0, "PTTYPE"):
         raise Refusal(f"{target} has no partitions; copy the whole disk, or use adapt-xen")
     starts = HERE.run("partx", "--noheadings", "--output=START", target).split()
-    offset = _root(target, [512 * int(start) for start in starts])
+    offset = _find_root_offset(target, [512 * int(start) for start in starts])
     if not dry_run:
         with _mounted(target, offset, "rw") as root:
             quorate_disk("adapt", str(root))
@@ -29,11 +29,11 @@ def physical(target: str, dry_run: bool) -> None:
 def xen(vm: str, target: str, peers: list[Host], dry_run: bool) -> None:
     """Make the copy of a Xen guest boot from a virtio disk, and give each node its kernel."""
     quorate_disk("require-free", target, "0")
-    if _probe(target, 0, "PTTYPE"):
+    if _blkid_value(target, 0, "PTTYPE"):
         raise Refusal(f"{target} has partitions; use adapt-physical")
-    _root(target, [0])
+    _find_root_offset(target, [0])
     files = {"vmlinuz": f"{KERNELS}/{vm}.vmlinuz", "initrd.img": f"{KERNELS}/{vm}.initrd"}
-    with _mounted(target, 0, ROOT_TYPES[_probe(target, 0, "TYPE")]) as root:
+    with _mounted(target, 0, ROOT_TYPES[_blkid_value(target, 0, "TYPE")]) as root:
         if not all(HERE.succeeds("chroot", str(root), "test", "-f", name) for name in files):
             raise Refusal("the copy lacks /vmlinuz or /initrd.img; install a kernel in it")
         if re.search(rb"(?m)^/dev/xvd[a-z]\d", (root / "etc/fstab").read_bytes()):
@@ -46,21 +46,25 @@ def xen(vm: str, target: str, peers: list[Host], dry_run: bool) -> None:
         quorate_disk("adapt", str(root))
         for name, file in files.items():
             HERE.run("sh", "-c", 'chroot "$1" cat "$2" > "$3" && sync', "-", str(root), name, file)
-    _send([*files.values()], peers)
+    _send_kernel([*files.values()], peers)
 
 
-def _send(files: list[str], peers: list[Host]) -> None:
+def _send_kernel(files: list[str], peers: list[Host]) -> None:
+    """Copy the kernel's `files` to each of `peers`. Raises Failure if one does not get them."""
     for peer in peers:
         if subprocess.call(["scp", "--", *files, peer.place(KERNELS)]):
             raise Failure(f"{peer} did not get the kernel; repeat the command")
         peer.run("sync")
 
 
-def _root(target: str, offsets: list[int]) -> int:
-    """Return where the root file system begins, if it can be adapted."""
+def _find_root_offset(target: str, offsets: list[int]) -> int:
+    """Return at which of `offsets` on `target` the root file system begins.
+
+    Raises Refusal unless there is exactly one root, and quorate-disk can adapt it.
+    """
     roots = []
     for offset in offsets:
-        if options := ROOT_TYPES.get(_probe(target, offset, "TYPE")):
+        if options := ROOT_TYPES.get(_blkid_value(target, offset, "TYPE")):
             with _mounted(target, offset, options) as folder:
                 if (folder / "etc/fstab").exists():
                     quorate_disk("--dry-run", "adapt", str(folder))
@@ -74,13 +78,15 @@ def _root(target: str, offsets: list[int]) -> int:
     return roots[0]
 
 
-def _probe(target: str, offset: int, tag: str) -> str:
+def _blkid_value(target: str, offset: int, tag: str) -> str:
+    """Return blkid's value of `tag`, such as TYPE, at `offset` on `target`; "" without one."""
     command = ["blkid", "--probe", f"--offset={offset}", "-o", "value", "-s", tag, target]
     return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False).stdout.strip()
 
 
 @contextmanager
 def _mounted(target: str, offset: int, options: str) -> Iterator[Path]:
+    """Mount the file system at `offset` on `target` in a temporary folder, and yield that."""
     folder = mkdtemp(prefix="quorate-migrate-")
     try:
         _mount(target, offset, options, folder)
@@ -93,7 +99,9 @@ def _mounted(target: str, offset: int, options: str) -> Iterator[Path]:
 
 
 def _mount(target: str, offset: int, options: str, folder: str) -> None:
-    """Mount through a new loop device, which ends with the mount.
+    """Mount the file system at `offset` on `target` at `folder`, through a new loop device.
+
+    The loop device ends with the mount.
 
     `mount -o loop` would reuse a read-only one that udev still has open, and mount it read-only.
     """

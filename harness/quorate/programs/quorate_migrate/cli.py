@@ -11,7 +11,7 @@ from .hosts import Failure, Host
 
 
 def word(text: str) -> str:
-    """Refuse the empty text of a variable that is not set."""
+    """Return the argument `text`, but refuse the empty text of a variable that is not set."""
     if not text:
         raise ArgumentTypeError("it is empty; set the variable")
     return text
@@ -50,7 +50,11 @@ COMMANDS: dict[str, tuple[Callable[..., None], str]] = {
 
 
 def main() -> int:
-    """Return 0 if it is done, 1 if a step failed, 2 if it was refused, 130 after an interrupt."""
+    """Run the command line, and return the exit status.
+
+    It is 0 if the command is done, 1 if a step failed, 2 if it was refused, and 130 after an
+    interrupt.
+    """
     arguments = vars(_parser().parse_args())
     for number in (signal.SIGTERM, signal.SIGHUP):
         if signal.getsignal(number) != signal.SIG_IGN:  # as under nohup
@@ -68,6 +72,7 @@ def main() -> int:
 
 
 def _parser() -> ArgumentParser:
+    """Return the parser of the command line, with one subcommand for each of `COMMANDS`."""
     parser = ArgumentParser(description="Run it as root on the node where DRBD is primary.")
     commands = parser.add_subparsers(metavar="COMMAND", required=True)
     for name, (function, arguments) in COMMANDS.items():

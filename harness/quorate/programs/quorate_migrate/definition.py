@@ -36,6 +36,7 @@ class Vm:
     """A VM on the host that it leaves."""
 
     def __init__(self, host: Host, name: str) -> None:
+        """Read the VM `name` from libvirt on `host`. Raises Refusal if it is missing or saved."""
         self.host, self.name = host, name
         try:
             info = fields(self.virsh("dominfo"))
@@ -63,15 +64,26 @@ class Vm:
     @property
     def read_only(self) -> list[str]:
         """The names of the read-only disks and drives that hold a medium."""
-        return [_name(disk) for disk in self._media() if disk.find("readonly") is not None]
+        return [
+            _device_name(disk)
+            for disk in self._disks_with_media()
+            if disk.find("readonly") is not None
+        ]
 
     def disks(self, targets: list[str], destination: Host = HERE) -> list[Disk]:
-        """Give each writable disk its target, or refuse."""
+        """Return the VM's writable disks, each with its path on `destination` from `targets`.
+
+        Raises Refusal if the VM has a part that cannot be migrated, or the targets do not fit.
+        """
         for path, what in NOT_HANDLED.items():
             if self.xml.find(path) is not None:
                 raise Refusal(f"cannot migrate {self.name}, which has {what}")
-        writable = {_name(disk): disk for disk in self._media() if disk.find("readonly") is None}
-        paths = self._assign(list(writable), targets)
+        writable = {
+            _device_name(disk): disk
+            for disk in self._disks_with_media()
+            if disk.find("readonly") is None
+        }
+        paths = self._match_targets(list(writable), targets)
         if len(paths) > 1:
             real_paths = destination.run("realpath", "-m", *paths.values()).splitlines()
             if len(set(real_paths)) < len(paths):
@@ -82,7 +94,7 @@ class Vm:
         ]
 
     def show(self, disks: list[Disk], destination: Host = HERE) -> None:
-        """Print each disk, and where it goes."""
+        """Print each of `disks` with its target on `destination`, and each read-only one."""
         for disk in disks:
             source, target = self.host.place(disk.path), destination.place(disk.target)
             print(f"{disk.name}: {source} ({disk.format}) -> {target}", flush=True)
@@ -96,23 +108,33 @@ class Vm:
             return self.host.virsh("vol-path", "--pool", pool, "--vol", volume).strip()
         path = attribute(disk, "source", "file") or attribute(disk, "source", "dev")
         if not path or attribute(disk, "source/slices/slice", "offset") not in ("", "0"):
-            raise Refusal(f"{_name(disk)} is no whole file or device; see `virsh blockcopy`")
+            raise Refusal(f"{_device_name(disk)} is no whole file or device; see `virsh blockcopy`")
         return path
 
-    def _media(self) -> list[Element]:
-        """An empty drive of a running VM has a source too, with only an index."""
+    def _disks_with_media(self) -> list[Element]:
+        """Return the XML element of each disk, and of each drive that holds a medium.
+
+        An empty drive of a running VM has a source too, with only an index.
+        """
         return [
             disk
             for disk in self.xml.findall("devices/disk")
             if any(set(source.attrib) - {"index"} for source in disk.findall("source"))
         ]
 
-    def _assign(self, names: list[str], targets: list[str]) -> dict[str, str]:
+    def _match_targets(self, names: list[str], targets: list[str]) -> dict[str, str]:
+        """Return the target path for each of the disks `names`, from words such as `vda=PATH`.
+
+        A single disk needs only the path. Raises Refusal unless each disk gets one absolute path.
+        """
         if not names:
             raise Refusal(f"{self.name} has no writable disk; use `virsh migrate`")
         if len(names) == len(targets) == 1 and "=" not in targets[0].partition("/")[0]:
             targets = [f"{names[0]}={targets[0]}"]
-        pairs = [target.partition("=")[::2] for target in targets]
+        pairs = []
+        for target in targets:
+            name, _, path = target.partition("=")
+            pairs.append((name, path))
         if sorted(name for name, _ in pairs) != sorted(names):
             form = " ".join(f"{name}=TARGET" for name in names)
             raise Refusal(f"each disk of {self.name} needs one target; write {form}")
@@ -123,10 +145,11 @@ class Vm:
 
 
 def attribute(parent: Element, path: str, name: str) -> str:
-    """Return an attribute of the element at a path, or an empty text."""
+    """Return the attribute `name` of the element at `path` below `parent`, or ""."""
     element = parent.find(path)
     return "" if element is None else element.get(name, "")
 
 
-def _name(disk: Element) -> str:
+def _device_name(disk: Element) -> str:
+    """Return the name by which the VM knows `disk`, such as vda."""
     return attribute(disk, "target", "dev")

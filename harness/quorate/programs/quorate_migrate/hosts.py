@@ -31,19 +31,19 @@ class Host(NamedTuple):
 
     @property
     def uri(self) -> str:
-        """The address of its libvirt."""
+        """The URI of libvirt on this host."""
         return f"qemu+ssh://{self.name}/system" if self.name else "qemu:///system"
 
     def place(self, path: str) -> str:
-        """Return a path as quorate-disk takes it."""
+        """Return `path` on this host as quorate-disk and scp take it: HOST:PATH, or just PATH."""
         return f"{self.name}:{path}" if self.name else path
 
     def run(self, *words: str) -> str:
         """Return the output of a command that must succeed."""
-        done = self._call(*words)
-        if done.returncode:
-            raise Failure(f"{words[0]} failed on {self}: {' '.join(done.stderr.split())}")
-        return done.stdout
+        result = self._call(*words)
+        if result.returncode:
+            raise Failure(f"{words[0]} failed on {self}: {' '.join(result.stderr.split())}")
+        return result.stdout
 
     def succeeds(self, *words: str) -> bool:
         """Return whether a command has status 0."""
@@ -54,17 +54,18 @@ class Host(NamedTuple):
         return self.run("virsh", "--quiet", "--connect=qemu:///system", *words)
 
     def runs(self, vm: str) -> bool:
-        """Return whether the VM runs there, or is paused."""
+        """Return whether `vm` runs on this host, or is paused there."""
         return vm in self.virsh("list", "--name").splitlines()
 
     def _call(self, *words: str) -> "subprocess.CompletedProcess[str]":
+        """Run the command `words` on this host, in English. Raises Failure only if ssh fails."""
         command = ["env", "LC_ALL=C.UTF-8", "LANGUAGE=", *words]
         if self.name:
             command = ["ssh", "--", self.name, shlex.join(command)]
-        done = subprocess.run(command, input="", capture_output=True, text=True, check=False)
-        if self.name and done.returncode == SSH_FAILED:
-            raise Failure(f"`ssh {self}` must work: {' '.join(done.stderr.split())}")
-        return done
+        result = subprocess.run(command, input="", capture_output=True, text=True, check=False)
+        if self.name and result.returncode == SSH_FAILED:
+            raise Failure(f"`ssh {self}` must work: {' '.join(result.stderr.split())}")
+        return result
 
 
 HERE = Host()
@@ -77,11 +78,11 @@ def quorate_disk(*words: str) -> None:
 
 
 def is_copy(source: str, target: str) -> bool:
-    """Return whether quorate-disk has made that copy, and neither side was written to since."""
+    """Return whether quorate-disk has copied `source` to `target`, and both are unchanged since."""
     return HERE.succeeds("bash", DISK_SCRIPT, "is-copy", source, target)
 
 
 def fields(text: str) -> dict[str, str]:
-    """Read virsh's lines of the form `Name: value`."""
+    """Return the values by name in virsh's `text`, whose lines have the form `Name: value`."""
     lines = (line.partition(":") for line in text.splitlines())
     return {name: value.strip() for name, _, value in lines}

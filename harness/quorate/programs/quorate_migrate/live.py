@@ -24,10 +24,10 @@ def live(
         if not dry_run and vm in host.virsh("list", "--all", "--name").splitlines():
             Vm(host, vm).disable_autostart()
         return
-    domain = _idle(host, vm)
-    disks = _plan(domain, targets, HERE)
+    domain = _vm_without_job(host, vm)
+    disks = _plan_disks(domain, targets, HERE)
     for disk in disks:
-        quorate_disk("require-empty", disk.target, str(_size(domain, disk)))
+        quorate_disk("require-empty", disk.target, str(_size_in_bytes(domain, disk)))
     with route(host, HERE, address, unencrypted) as options:
         if not dry_run:
             _migrate(domain, disks, HERE, options)
@@ -39,22 +39,24 @@ def back(
     """Migrate a running VM from this node to a host outside the cluster."""
     if _has_arrived(vm, HERE, host, targets):
         return
-    domain = _idle(HERE, vm)
-    disks = _plan(domain, targets, host)
+    domain = _vm_without_job(HERE, vm)
+    disks = _plan_disks(domain, targets, host)
     resource = pacemaker.resource(vm)
     new = [disk for disk in disks if not host.succeeds("test", "-e", disk.target)]
     for disk in disks:
         folder = Path(disk.target).parent
         if disk not in new:
-            quorate_disk("require-empty", host.place(disk.target), str(_size(domain, disk)))
+            quorate_disk(
+                "require-empty", host.place(disk.target), str(_size_in_bytes(domain, disk))
+            )
         elif folder.is_relative_to("/dev") or not host.succeeds("test", "-d", str(folder)):
             raise Refusal(f"{host} has no {disk.target}; make the volume or its folder first")
     with route(host, host, address, unencrypted) as options:
         if dry_run:
             return
         for disk in new:
-            make = 'umask 077; fallocate -l "$1" "$2" || { rm -f "$2"; exit 1; }'
-            host.run("sh", "-c", make, "-", str(_size(domain, disk)), disk.target)
+            allocate = 'umask 077; fallocate -l "$1" "$2" || { rm -f "$2"; exit 1; }'
+            host.run("sh", "-c", allocate, "-", str(_size_in_bytes(domain, disk)), disk.target)
         try:
             pacemaker.begin_maintenance(resource)
             _migrate(domain, disks, host, options)
@@ -64,6 +66,10 @@ def back(
 
 
 def _has_arrived(vm: str, origin: Host, destination: Host, targets: list[str]) -> bool:
+    """Return whether `vm` runs on `destination` from `targets` already, and print that.
+
+    Raises Refusal if it runs there from other disks, or on `origin` too.
+    """
     if not destination.runs(vm):
         return False
     if origin.runs(vm):
@@ -74,8 +80,8 @@ def _has_arrived(vm: str, origin: Host, destination: Host, targets: list[str]) -
     return True
 
 
-def _idle(host: Host, vm: str) -> Vm:
-    """Refuse a VM with a job, so that a later job is known to be ours."""
+def _vm_without_job(host: Host, vm: str) -> Vm:
+    """Return `vm` on `host`. Refuse it if it has a job, so that a later job is surely ours."""
     domain = Vm(host, vm)
     if domain.running and _has_job(domain):
         raise Refusal(f"{vm} has a job on {host}; wait, or type `virsh domjobabort {vm}` there")
@@ -83,11 +89,15 @@ def _idle(host: Host, vm: str) -> Vm:
 
 
 def _has_job(domain: Vm) -> bool:
+    """Return whether libvirt has a job, such as a migration, in progress for `domain`."""
     return fields(domain.virsh("domjobinfo"))["Job type"] != "None"
 
 
-def _abort(domain: Vm) -> None:
-    """End the migration. Its host goes on with it if virsh has lost its connection."""
+def _abort_migration(domain: Vm) -> None:
+    """Abort the migration of `domain`, and wait until its job has ended.
+
+    Its host goes on with the migration if virsh has lost its connection.
+    """
     end_s = time.monotonic() + ABORT_S
     while domain.host.runs(domain.name) and _has_job(domain):
         if time.monotonic() > end_s:
@@ -97,7 +107,8 @@ def _abort(domain: Vm) -> None:
         time.sleep(0.2)
 
 
-def _plan(domain: Vm, targets: list[str], destination: Host) -> list[Disk]:
+def _plan_disks(domain: Vm, targets: list[str], destination: Host) -> list[Disk]:
+    """Print and return the disks of `domain` with their `targets`, if it can migrate live."""
     disks = domain.disks(targets, destination)
     domain.show(disks, destination)
     if not domain.running:
@@ -108,12 +119,16 @@ def _plan(domain: Vm, targets: list[str], destination: Host) -> list[Disk]:
     return disks
 
 
-def _size(domain: Vm, disk: Disk) -> int:
+def _size_in_bytes(domain: Vm, disk: Disk) -> int:
+    """Return the size of `disk` as the VM `domain` sees it."""
     return int(fields(domain.virsh("domblkinfo", disk.name))["Capacity"])
 
 
 def _point_to_target(disk: Disk, size: int, destination: Host) -> None:
-    """Edit the definition: libvirt writes to whatever path stands there."""
+    """Edit the XML of `disk`, so that it names the first `size` bytes of its raw target.
+
+    libvirt writes to whatever path stands in the definition.
+    """
     is_device = destination.succeeds("test", "-b", disk.target)
     measure = ("blockdev", "--getsize64") if is_device else ("stat", "-L", "-c", "%s")
     for old in (*disk.xml.findall("source"), *disk.xml.findall("backingStore")):
@@ -131,8 +146,9 @@ def _point_to_target(disk: Disk, size: int, destination: Host) -> None:
 
 
 def _migrate(domain: Vm, disks: list[Disk], destination: Host, options: list[str]) -> None:
+    """Migrate `domain` with its `disks` to `destination`; wipe the targets if it stays behind."""
     for disk in disks:
-        _point_to_target(disk, _size(domain, disk), destination)
+        _point_to_target(disk, _size_in_bytes(domain, disk), destination)
     command = ["virsh", "--connect", domain.host.uri, "migrate", "--live", "--verbose"]
     command += ["--copy-storage-all", "--migrate-disks", ",".join(disk.name for disk in disks)]
     command += ["--domain", domain.name, "--desturi", destination.uri, *options]
@@ -145,7 +161,7 @@ def _migrate(domain: Vm, disks: list[Disk], destination: Host, options: list[str
         domain.disable_autostart()
         print(f"{domain.name} runs on {destination}")
         return
-    _abort(domain)
+    _abort_migration(domain)
     if destination.runs(domain.name) or not domain.host.runs(domain.name):
         raise Failure("the migration broke off; see `virsh list` on both hosts before you go on")
     # The targets were empty. Half a copy must neither boot nor block the next try.
@@ -154,7 +170,10 @@ def _migrate(domain: Vm, disks: list[Disk], destination: Host, options: list[str
 
 
 def _run_to_its_end(command: list[str]) -> bool:
-    """On an interrupt, let virsh abort the migration. No later interrupt stops what must follow."""
+    """Run virsh's `command`, and return whether it has succeeded.
+
+    On an interrupt, virsh aborts the migration. No later interrupt stops what must follow.
+    """
     interrupt = signal.signal(signal.SIGINT, signal.SIG_IGN)
     with subprocess.Popen(command) as virsh:
         try:

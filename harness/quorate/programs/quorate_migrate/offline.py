@@ -12,7 +12,7 @@ UNTIL_OFF = """while names=$(virsh -c qemu:///system list --name) || exit
 
 def copy(host: Host, vm: str, targets: list[str], shut_down: bool, dry_run: bool) -> None:
     """Copy the disks of a stopped VM, and verify them."""
-    domain, disks = _plan(host, vm, targets)
+    domain, disks = _plan_disks(host, vm, targets)
     if domain.running:
         if not shut_down:
             raise Refusal(f"{vm} runs on {host}; shut it down first, or add --shut-down")
@@ -22,22 +22,27 @@ def copy(host: Host, vm: str, targets: list[str], shut_down: bool, dry_run: bool
         if dry_run:
             return
         stop(host, vm, dry_run)
-    _run([("copy", host.place(disk.path), disk.format, disk.target) for disk in disks], dry_run)
+    _run_disk_commands(
+        [("copy", host.place(disk.path), disk.format, disk.target) for disk in disks], dry_run
+    )
     if not dry_run:
         domain.disable_autostart()
 
 
 def copy_ahead(host: Host, vm: str, targets: list[str], shut_down: bool, dry_run: bool) -> None:
     """Copy the raw disks of a running VM, which writes to overlays from now on."""
-    domain, disks = _plan(host, vm, targets)
+    domain, disks = _plan_disks(host, vm, targets)
     if not domain.running:
         _catch_up(domain, disks, dry_run)
         return
     if not all(_has_overlay(disk) for disk in disks):
-        _snapshot(domain, disks, dry_run)
+        _start_overlays(domain, disks, dry_run)
         if dry_run:
             return
-    _run([("copy", host.place(_base(domain, disk)), "raw", disk.target) for disk in disks], dry_run)
+    _run_disk_commands(
+        [("copy", host.place(_raw_base_path(domain, disk)), "raw", disk.target) for disk in disks],
+        dry_run,
+    )
     if shut_down and not dry_run:
         stop(host, vm, dry_run)
         catch_up(host, vm, targets, dry_run)
@@ -61,21 +66,23 @@ def stop(host: Host, vm: str, dry_run: bool) -> None:
 
 def catch_up(host: Host, vm: str, targets: list[str], dry_run: bool) -> None:
     """Add what a stopped VM has written since copy-ahead."""
-    _catch_up(*_plan(host, vm, targets), dry_run)
+    _catch_up(*_plan_disks(host, vm, targets), dry_run)
 
 
 def _catch_up(domain: Vm, disks: list[Disk], dry_run: bool) -> None:
+    """Add the overlays of the stopped `domain` to the copies of its `disks`."""
     if domain.running:
         raise Refusal(f"{domain.name} runs on {domain.host}; shut it down first")
     if not all(_has_overlay(disk) for disk in disks):
         raise Refusal(f"{domain.name} is off, and was not copied ahead; use `quorate-migrate copy`")
     pairs = [(domain.host.place(disk.path), disk.target) for disk in disks]
-    _run([("catch-up", *pair) for pair in pairs if not is_copy(*pair)], dry_run)
+    _run_disk_commands([("catch-up", *pair) for pair in pairs if not is_copy(*pair)], dry_run)
     if not dry_run:
         domain.disable_autostart()
 
 
-def _plan(host: Host, vm: str, targets: list[str]) -> tuple[Vm, list[Disk]]:
+def _plan_disks(host: Host, vm: str, targets: list[str]) -> tuple[Vm, list[Disk]]:
+    """Return `vm` on `host` and its disks with their `targets`, and print where each goes."""
     domain = Vm(host, vm)
     _require_persistent(domain)
     disks = domain.disks(targets)
@@ -84,12 +91,16 @@ def _plan(host: Host, vm: str, targets: list[str]) -> tuple[Vm, list[Disk]]:
 
 
 def _require_persistent(domain: Vm) -> None:
+    """Raise Refusal if libvirt would forget `domain` when it stops."""
     if not domain.persistent:
         raise Refusal(f"{domain.name} would lose its definition when it stops; `virsh define` it")
 
 
-def _run(calls: list[tuple[str, ...]], dry_run: bool) -> None:
-    """Check all disks before the first is written. A single call checks itself."""
+def _run_disk_commands(calls: list[tuple[str, ...]], dry_run: bool) -> None:
+    """Run quorate-disk with each of `calls`, after a dry run of all.
+
+    So all disks are checked before the first is written. A single call checks itself.
+    """
     if dry_run or len(calls) > 1:
         for call in calls:
             quorate_disk("--dry-run", *call)
@@ -99,10 +110,12 @@ def _run(calls: list[tuple[str, ...]], dry_run: bool) -> None:
 
 
 def _has_overlay(disk: Disk) -> bool:
+    """Return whether `disk` is an overlay that copy-ahead has made."""
     return disk.format == "qcow2" and disk.path.endswith(OVERLAY_END)
 
 
-def _base(domain: Vm, disk: Disk) -> str:
+def _raw_base_path(domain: Vm, disk: Disk) -> str:
+    """Return the path of the raw disk below the overlay `disk`, or else of `disk` itself."""
     if not _has_overlay(disk):
         return disk.path
     base = disk.xml.find("backingStore")
@@ -111,7 +124,8 @@ def _base(domain: Vm, disk: Disk) -> str:
     return domain.path_of(base)
 
 
-def _snapshot(domain: Vm, disks: list[Disk], dry_run: bool) -> None:
+def _start_overlays(domain: Vm, disks: list[Disk], dry_run: bool) -> None:
+    """Make the running `domain` write to a new overlay for each of its raw `disks`."""
     options = ["--disk-only", "--no-metadata", "--atomic"]
     for disk in disks:
         if disk.format != "raw":

@@ -15,21 +15,24 @@ REFERENCES = ("rsc", "with-rsc", "first", "then", "reference")
 
 
 def resource(vm: str) -> Element:
-    """Return the resource that has the VM's name, or else the one whose definition has it."""
+    """Return the primitive whose id is `vm`, or else the one whose definition names `vm`."""
+    primitives = _read_configuration().iter("primitive")
     vms = [
-        e for e in _configuration().iter("primitive") if e.get("type") in ("VirtualDomain", None)
+        primitive for primitive in primitives if primitive.get("type") in ("VirtualDomain", None)
     ]
-    found = [e for e in vms if e.get(ID) == vm] or [e for e in vms if _defined_name(e) == vm]
-    if not found:
+    matches = [primitive for primitive in vms if primitive.get(ID) == vm]
+    if not matches:
+        matches = [primitive for primitive in vms if _defined_name(primitive) == vm]
+    if not matches:
         raise Refusal(f"Pacemaker has no VM {vm}; `crm_resource --list` shows its resources")
-    if len(found) > 1:
-        ids = " and ".join(primitive.attrib[ID] for primitive in found)
+    if len(matches) > 1:
+        ids = " and ".join(primitive.attrib[ID] for primitive in matches)
         raise Refusal(f"the resources {ids} both define {vm}; remove one by its id")
-    return found[0]
+    return matches[0]
 
 
 def _defined_name(primitive: Element) -> str:
-    """Return the name in the file that `config` names; nothing if this node cannot read it."""
+    """Return the VM's name in the `config` file of `primitive`; "" if it is unreadable here."""
     path = attribute(primitive, "instance_attributes/nvpair[@name='config']", "value")
     try:
         return fromstring(Path(path).read_bytes()).findtext("name", "").strip()
@@ -38,16 +41,16 @@ def _defined_name(primitive: Element) -> str:
 
 
 def begin_maintenance(primitive: Element) -> None:
-    """Keep Pacemaker from starting the VM again when it has left."""
-    _set(primitive.attrib[ID], "maintenance", "true")
+    """Put `primitive` into maintenance, so that Pacemaker does not restart the VM that leaves."""
+    _set_meta_attribute(primitive.attrib[ID], "maintenance", "true")
     HERE.run("crm_resource", "--wait")
 
 
 def restore_maintenance(before: Element) -> None:
-    """Set `maintenance` as it was in this earlier state of the resource."""
+    """Set a resource's `maintenance` back to its value in the earlier element `before`."""
     vm = before.attrib["id"]
     if value := attribute(before, "meta_attributes/nvpair[@name='maintenance']", "value"):
-        _set(vm, "maintenance", value)
+        _set_meta_attribute(vm, "maintenance", value)
     else:
         HERE.run("crm_resource", "--resource", vm, "--meta", "--delete-parameter", "maintenance")
 
@@ -55,39 +58,51 @@ def restore_maintenance(before: Element) -> None:
 def remove(vm: str, dry_run: bool) -> None:
     """Stop a VM in Pacemaker and delete all that names it, if no other resource notices."""
     vm = resource(vm).attrib[ID]
-    configuration = _configuration()
+    configuration = _read_configuration()
     require_harmless(vm, without(configuration, vm))
-    parts = list(_parts(configuration, vm))
+    parts = list(_elements_to_delete(configuration, vm))
     for part in parts:
-        print(f"Delete {' in '.join(f'{e.tag} {e.attrib[ID]}' for e in part)}", flush=True)
+        names = (f"{element.tag} {element.attrib[ID]}" for element in part)
+        print(f"Delete {' in '.join(names)}", flush=True)
     if dry_run:
         return
-    _set(vm, "target-role", "Stopped")
-    _set(vm, "maintenance", "false")
+    _set_meta_attribute(vm, "target-role", "Stopped")
+    _set_meta_attribute(vm, "maintenance", "false")
     print(f"Waiting for Pacemaker to stop {vm}", flush=True)
     HERE.run("crm_resource", "--wait")
     if HERE.run("crm_resource", "--resource", vm, "--locate", "--quiet").strip():
         raise Failure(f"Pacemaker has not stopped {vm}; `crm_mon -1` shows why")
-    paths = ("".join(f"//{e.tag}[@id='{e.attrib[ID]}']" for e in reversed(part)) for part in parts)
+    paths = []
+    for part in parts:
+        steps = (f"//{element.tag}[@id='{element.attrib[ID]}']" for element in reversed(part))
+        paths.append("".join(steps))
     HERE.run("cibadmin", "--delete-all", "--force", "--xpath", " | ".join(paths))
 
 
 def without(configuration: Element, vm: str) -> Element:
-    """Return the configuration as `remove` leaves it."""
+    """Return a copy of `configuration` without the resource `vm` and all that names it."""
     copy = deepcopy(configuration)
-    gone = [element for element, *_ in _parts(copy, vm)]
+    gone = [element for element, *_ in _elements_to_delete(copy, vm)]
     for parent in list(copy.iter()):
         parent[:] = [child for child in parent if child not in gone]
     return copy
 
 
-def _parts(configuration: Element, vm: str) -> Iterator[tuple[Element, ...]]:
-    """Yield each element to delete, and its parent if only that tells it from others."""
+def _elements_to_delete(configuration: Element, vm: str) -> Iterator[tuple[Element, ...]]:
+    """Yield each element of `configuration` that goes with `vm`.
+
+    Its parent comes with it if only that tells it from other elements.
+    """
     gone = {vm}
     for tag in ("group", "clone", "tag"):
-        gone |= {e.attrib[ID] for e in configuration.iter(tag) if _is_emptied(e, gone)}
+        gone |= {
+            container.attrib[ID]
+            for container in configuration.iter(tag)
+            if _is_emptied(container, gone)
+        }
 
     def below(parent: Element) -> Iterator[tuple[Element, ...]]:
+        """Yield the elements to delete below `parent`."""
         for element in parent:
             if element.tag in MEMBERS and element.get(ID) in gone:
                 yield (element, parent) if parent.get(ID) else (element,)
@@ -100,18 +115,25 @@ def _parts(configuration: Element, vm: str) -> Iterator[tuple[Element, ...]]:
 
 
 def _is_emptied(element: Element, gone: set[str]) -> bool:
-    """An order or a colocation needs two members, anything else one."""
-    members = [e.get(ID) for e in element.iter() if e.tag in MEMBERS]
+    """Return whether `element` loses members to `gone`, and has too few left to stay.
+
+    An order or a colocation needs two members, anything else one.
+    """
+    members = [child.get(ID) for child in element.iter() if child.tag in MEMBERS]
     left = [member for member in members if member not in gone]
     needed = 2 if element.tag in ("rsc_order", "rsc_colocation") else 1
     return ID in element.attrib and left != members and len(left) < needed
 
 
-def _configuration() -> Element:
+def _read_configuration() -> Element:
+    """Return the configuration section of the running cluster's CIB."""
     return fromstring(HERE.run("cibadmin", "--query", "--scope", "configuration"))
 
 
-def _set(vm: str, name: str, value: str) -> None:
-    """Without --force, crm_resource changes the VM's group if that has the attribute."""
+def _set_meta_attribute(vm: str, name: str, value: str) -> None:
+    """Set the meta attribute `name` of the resource `vm` to `value`.
+
+    Without --force, crm_resource changes the VM's group if that has the attribute.
+    """
     setting = (f"--set-parameter={name}", f"--parameter-value={value}")
     HERE.run("crm_resource", "--resource", vm, "--meta", *setting, "--force")

@@ -17,21 +17,26 @@ START = f"import sys; sys.path[0] = {str(SOURCE)!r}; import quorate.programs.saf
 
 
 def require_harmless(vm: str, without: Element) -> None:
-    """Refuse unless all other resources stay as they are. `without` is the new configuration."""
-    answer = _ask(vm, without)
+    """Raise Refusal unless all other resources stay as they are when `vm` is removed.
+
+    `without` is the configuration afterwards.
+    """
+    answer = _forecast_removal(vm, without)
     if "unknown" in answer:
         raise Refusal(f"cannot tell what runs where without {vm}: {answer['unknown']}")
     if harms := "; ".join(harm["text"] for harm in answer["harms"]):
         raise Refusal(f"without {vm}, {harms}; change the constraints or the stickiness first")
 
 
-def _ask(vm: str, without: Element) -> dict[str, Any]:
+def _forecast_removal(vm: str, without: Element) -> dict[str, Any]:
+    """Return the JSON answer of quorate-safe for the removal of `vm`, which leaves `without`."""
     with NamedTemporaryFile(buffering=0) as file:
         file.write(tostring(without))
         command = [sys.executable, "-c", START, "--json", "--if", "remove", vm, file.name]
-        done = subprocess.run(command, input="", capture_output=True, text=True, check=False)
+        result = subprocess.run(command, input="", capture_output=True, text=True, check=False)
     try:
-        return dict(json.loads(done.stdout))
+        return dict(json.loads(result.stdout))
     except ValueError:
-        last = "".join(done.stderr.splitlines()[-1:])
+        errors = result.stderr.splitlines()
+        last = errors[-1] if errors else ""
         return {"unknown": f"{last}; replace the programs with those of `quorate programs`"}

@@ -29,31 +29,37 @@ def route(host: Host, destination: Host, address: str, unencrypted: bool) -> Ite
 
 
 def _free_ports(host: Host, destination: Host) -> list[int]:
-    """Choose by chance: libvirt keeps the port of a broken migration reserved, without a socket."""
-    sockets = "".join(one.run("ss", "-Htln") for one in (HERE, host))
+    """Return two random TCP ports at which nothing listens on this node or on `host`.
+
+    They are random because libvirt keeps the port of a broken migration reserved, without a socket.
+    """
+    sockets = "".join(machine.run("ss", "-Htln") for machine in (HERE, host))
     ports = SELINUX_PORTS if destination.succeeds("selinuxenabled") else PORTS
     return random.sample([port for port in ports if f":{port} " not in sockets], 2)
 
 
 @contextmanager
 def _tunnel(host: Host, direction: str, ports: tuple[int, ...]) -> Iterator[None]:
-    """Forward `ports`. ssh ends with its input, and so with this program."""
-    command = ["ssh", "-T", *(f"-o{one}" for one in OPTIONS)]
+    """Forward `ports` through ssh to or from `host` during the body; `direction` is -L or -R.
+
+    ssh ends with its input, and so with this program.
+    """
+    command = ["ssh", "-T", *(f"-o{option}" for option in OPTIONS)]
     for port in ports:
         command += [direction, f"{ENTRY}:{port}:{EXIT}:{port}"]
     command += ["--", host.name, "echo ready; exec cat"]
     pipe = subprocess.PIPE
     with subprocess.Popen(command, stdin=pipe, stdout=pipe, stderr=subprocess.STDOUT) as ssh:
         try:
-            said = b""
+            last_line = b""
             for line in ssh.stdout or ():
                 if line.endswith(b"ready\n"):
                     yield
                     return
-                said = line.strip()
+                last_line = line.strip()
         finally:
             with suppress(subprocess.TimeoutExpired):  # it waits for its connections
                 ssh.communicate(timeout=2)
             ssh.terminate()
     way_out = "set AllowTcpForwarding in its sshd_config, or add --unencrypted"
-    raise Refusal(f"{host} forwards no port ({said.decode(errors='replace')}); {way_out}")
+    raise Refusal(f"{host} forwards no port ({last_line.decode(errors='replace')}); {way_out}")

@@ -1,5 +1,10 @@
 """The source of quorate-safe, and its question for the harness.
 
+In come a step, such as `stop alpha`, and what the running nodes answer. Out comes an `Aftermath`:
+who has quorum, what runs where, and each harm. Nothing on the nodes changes.
+
+Read `question.py` first, then `leaving.py`. `cli.py` adds the checks of the cluster's health.
+
 It needs only the standard library of Python 3.9. People copy the program alone to their nodes, so
 `quorate programs` packs these modules and those of `survival` into one file.
 """

@@ -33,26 +33,34 @@ class Aftermath(NamedTuple):
     restarts: tuple[str, ...] = ()
 
 
-def stopped(nodes: Members, result: Simulation, left: Collection[str]) -> Iterator[Harm]:
-    """Yield each service that runs now, and would run nowhere."""
+def stopped_services(nodes: Members, result: Simulation, left: Collection[str]) -> Iterator[Harm]:
+    """Yield a harm for each service that runs now, and in `result` on none of the nodes `left`."""
     for service in placement(nodes.status):
+        if service in result.runs:
+            continue
         name = service.removesuffix(PROMOTED)
-        if service not in result.runs and (name == service or name in result.runs):
-            kind, fate = ("stops", "stop") if name == service else ("promotion", "not be promoted")
-            yield Harm(
-                kind, name, f"{name} would {fate}: {Hindrances(result).why_not(service, left)}"
-            )
+        if name == service:
+            kind, fate = "stops", "stop"
+        elif name in result.runs:
+            kind, fate = "promotion", "not be promoted"
+        else:
+            continue  # the stop of the resource itself says enough
+        why = Hindrances(result).why_not(service, left)
+        yield Harm(kind, name, f"{name} would {fate}: {why}")
 
 
-def settled(nodes: Members, after: dict[str, list[str]], harms: list[Harm]) -> Aftermath:
+def with_same_members(nodes: Members, after: dict[str, list[str]], harms: list[Harm]) -> Aftermath:
     """Return the forecast of a step that changes no membership."""
     is_quorate = nodes.status.find("summary/current_dc[@with_quorum='true']") is not None
     quorate = nodes.online if is_quorate else []
     return Aftermath(quorate, [], placement(nodes.status), after, harms)
 
 
-def with_restarts(answer: Aftermath, found: Iterable[Harm], *, is_planned: bool) -> Aftermath:
-    """Add what is interrupted on the way. That is a harm if the administrator has a choice."""
-    harms = [*found]
-    names = tuple(dict.fromkeys(harm.subject for harm in harms))
-    return answer._replace(restarts=names, harms=answer.harms + harms * is_planned)
+def with_restarts(answer: Aftermath, restarts: Iterable[Harm], *, is_planned: bool) -> Aftermath:
+    """Return `answer` with the `restarts` on the way. They are harms if the step `is_planned`."""
+    interruptions = list(restarts)
+    names = tuple(dict.fromkeys(harm.subject for harm in interruptions))
+    harms = list(answer.harms)
+    if is_planned:
+        harms += interruptions
+    return answer._replace(restarts=names, harms=harms)

@@ -2,61 +2,74 @@
 
 from __future__ import annotations
 
-from quorate.programs.safe.aftermath import Aftermath, Harm, settled
-from quorate.programs.safe.leaving import unfenced_of, without
+from quorate.programs.safe.aftermath import Aftermath, Harm, with_same_members
+from quorate.programs.safe.leaving import forecast_without, harms_of_unfenced
 from quorate.programs.safe.members import Members
-from quorate.programs.safe.outputs import OF_NODE, PROMOTED, placement, spoken
-from quorate.programs.safe.replicas import of_cut_replicas, peers_behind
+from quorate.programs.safe.outputs import OF_NODE, PROMOTED, placement, service_in_words
+from quorate.programs.safe.replicas import cut_replica_harms, peers_behind
 from quorate.programs.safe.shell import Unanswered
 from quorate.programs.safe.votes import lack_of_quorum
 from quorate.survival.corosync_outputs import links_in
 
 
 def if_cut(nodes: Members, node: str, link: str) -> Aftermath:
-    """Nothing passes between the node and the addresses that the others have on that link."""
-    others = [each for each in nodes.online if each != node]
-    links = {each: links_in(nodes.run(OF_NODE, each)) for each in nodes.online}
-    if unlinked := [each for each in links if not links[each].get(link, ("",))[0]]:
-        raise Unanswered(f"Corosync on {unlinked[0]} shows no address for link {link}")
-    spare = [down for each, (_, down) in links[node].items() if each != link]
-    parted = [each for each in others if all(nodes.ids[each] in down for down in spare)]
+    """Return the forecast for a cut of Corosync's `link` between `node` and the others.
+
+    Nothing passes between the node and the addresses that the others have on that link.
+    """
+    others = [member for member in nodes.online if member != node]
+    links = {member: links_in(nodes.run(OF_NODE, member)) for member in nodes.online}
+    for member, member_links in links.items():
+        if link not in member_links or not member_links[link][0]:
+            raise Unanswered(f"Corosync on {member} shows no address for link {link}")
+    # For each other link of the node: the ids of the peers that it does not reach now.
+    spare = [down for number, (_, down) in links[node].items() if number != link]
+    parted = [member for member in others if all(nodes.ids[member] in down for down in spare)]
     if parted and parted != others:
         raise Unanswered(
             f"{node} would lose only {parted[0]}, and nobody can tell who is fenced then"
         )
-    answer = (
-        if_split(nodes, node, others) if parted else settled(nodes, placement(nodes.status), [])
-    )
-    addresses = {links[each][link][0]: each for each in others}
+    if parted:
+        answer = if_split(nodes, node, others)
+    else:
+        answer = with_same_members(nodes, placement(nodes.status), [])
+    addresses = {links[member][link][0]: member for member in others}
     harms = [*answer.harms]
     for name in nodes.replicas(node):
         peers = peers_behind(nodes.drbd_settings(name, node), addresses)
-        harms += of_cut_replicas(nodes, name, node, peers, answer.fenced)
+        harms += cut_replica_harms(nodes, name, node, peers, answer.fenced)
     fenced = {*answer.fenced, *(harm.subject for harm in harms if harm.kind == "fences")}
     return answer._replace(fenced=sorted(fenced), harms=[*dict.fromkeys(harms)])
 
 
 def can_be_fenced(nodes: Members, gone: list[str]) -> bool:
-    """Return whether the other side can fence each of these nodes. Else it wins no race."""
+    """Return whether the other side can fence each node in `gone`. Else it wins no race."""
     left = [node for node in nodes.online if node not in gone]
-    return not [*unfenced_of(nodes, gone, left)]
+    return not [*harms_of_unfenced(nodes, gone, left)]
 
 
 def if_split(nodes: Members, node: str, others: list[str]) -> Aftermath:
-    """Each side that may act can win the race, so the harms of both count."""
-    policy, losers = nodes.option("no-quorum-policy"), ([node], others)
-    beaten = [gone for gone in losers if not lack_of_quorum(nodes, gone, "cut")]
-    possible = [*(losers if policy == "ignore" else beaten or losers[:1])]
-    if nodes.option("stonith-enabled") != "false":
-        possible = [gone for gone in possible if can_be_fenced(nodes, gone)] or possible
-    answers = [without(nodes, gone, "cut") for gone in possible]
+    """Return the forecast for a split in which `node` and the `others` lose each other.
+
+    Each side that may act can win the race, so the harms of both count.
+    """
+    policy = nodes.option("no-quorum-policy")
+    sides = [[node], others]
+    outvoted = [side for side in sides if not lack_of_quorum(nodes, side, "cut")]
+    losers = sides if policy == "ignore" else outvoted or [[node]]
+    has_stonith = nodes.option("stonith-enabled") != "false"
+    if has_stonith:
+        losers = [gone for gone in losers if can_be_fenced(nodes, gone)] or losers
+    answers = [forecast_without(nodes, gone, "cut") for gone in losers]
     harms = [harm for answer in answers for harm in answer.harms]
-    if nodes.option("stonith-enabled") == "false" and (answers[1:] or policy == "freeze"):
-        for answer, gone in zip(answers, possible):
+    if not has_stonith and (len(answers) > 1 or policy == "freeze"):
+        for answer, gone in zip(answers, losers):
             for name, places in answer.before.items():
                 if name in answer.after and set(places) <= set(gone):
-                    twice = f"{spoken(name)} would run on both sides, because STONITH is off"
+                    twice = (
+                        f"{service_in_words(name)} would run on both sides, because STONITH is off"
+                    )
                     harms.append(Harm("diverges", name.removesuffix(PROMOTED), twice))
-    quorate = sorted({each for answer in answers for each in answer.quorate})
-    fenced = sorted({each for answer in answers for each in answer.fenced})
+    quorate = sorted({member for answer in answers for member in answer.quorate})
+    fenced = sorted({member for answer in answers for member in answer.fenced})
     return answers[0]._replace(quorate=quorate, fenced=fenced, harms=harms)

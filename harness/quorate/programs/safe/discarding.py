@@ -15,38 +15,48 @@ from quorate.programs.safe.shell import Unanswered, here, is_here
 
 
 def generations(nodes: Members, name: str, node: str, peer: str) -> dict[str, list[int]]:
-    """Return each volume's current UUID, and then its earlier ones. The last bit is the role."""
-    replica, found = nodes.replicas(node)[name], {}
+    """Return the UUIDs of each volume of DRBD `name` on `node`, the current one first.
+
+    `peer` is a node id of DRBD 9. The last bit of a UUID is the role, and is dropped.
+    """
+    replica, by_volume = nodes.replicas(node)[name], {}
     for volume in replica.of("device"):
         which = f"{quote(name)} {peer} {volume['volume']}" if replica.is_drbd_9 else volume["minor"]
         uuids = re.findall(r"\b[0-9A-F]{16}\b", nodes.run(f"drbdsetup get-gi {which}", node))
         if not uuids:
             raise Unanswered(f"`drbdsetup get-gi {which}` on {node} prints no UUID")
-        found[volume["volume"]] = [int(uuid, 16) >> 1 for uuid in uuids]
-    return found
+        by_volume[volume["volume"]] = [int(uuid, 16) >> 1 for uuid in uuids]
+    return by_volume
 
 
 def kinship(nodes: Members, name: str, other: str) -> set[str]:
-    """Return how the volumes of this node's replica stand to those of another."""
-    ids = (
-        "".join(re.findall(r"(?m)^\s*node-id\s+(\d+);", nodes.drbd_settings(name, node)))
-        for node in (other, here())
-    )
-    ours, theirs = (generations(nodes, name, *each) for each in zip((here(), other), ids))
-    found = set()
+    """Return how this node's volumes of DRBD `name` relate to those on the node `other`.
+
+    Each is "newer", "not newer", "split" or "unrelated".
+    """
+
+    def node_id(node: str) -> str:
+        """Return the `node-id` of `node` in DRBD 9; "" in DRBD 8.4."""
+        return "".join(re.findall(r"(?m)^\s*node-id\s+(\d+);", nodes.drbd_settings(name, node)))
+
+    ours = generations(nodes, name, here(), node_id(other))
+    theirs = generations(nodes, name, other, node_id(here()))
+    relations = set()
     for volume in ours.keys() & theirs.keys():
-        a, b = ours[volume], theirs[volume]
-        if a[0] in b:
-            found.add("not newer")
-        elif b[0] in a:
-            found.add("newer")
+        our_uuids, their_uuids = ours[volume], theirs[volume]
+        if our_uuids[0] in their_uuids:
+            relations.add("not newer")
+        elif their_uuids[0] in our_uuids:
+            relations.add("newer")
+        elif (set(our_uuids) & set(their_uuids)) - {0}:
+            relations.add("split")
         else:
-            found.add("split" if set(a) & set(b) - {0} else "unrelated")
-    return found or {"unrelated"}  # they have no volume in common
+            relations.add("unrelated")
+    return relations or {"unrelated"}  # they have no volume in common
 
 
-def of_copy(nodes: Members, name: str, file: str, *, is_saved: bool) -> Iterator[str]:
-    """There is room for a new copy of this node's replica, or the file is its copy."""
+def copy_problems(nodes: Members, name: str, file: str, *, is_saved: bool) -> Iterator[str]:
+    """Yield why `file` cannot take a copy of DRBD `name`; with `is_saved`, why it is no copy."""
     if (count := len(nodes.replicas(here())[name].of("device"))) > 1:
         yield f"DRBD {name} has {count} volumes; this step copies a resource with one"
         return
@@ -62,7 +72,7 @@ def of_copy(nodes: Members, name: str, file: str, *, is_saved: bool) -> Iterator
 
 
 def has_same_data(disk: str, copy: Path, size: int) -> bool:
-    """Compare the beginning of a disk with that of a file."""
+    """Return whether the first `size` bytes of `disk` equal those of the file `copy`."""
     try:
         with Path(disk).open("rb") as ours, copy.open("rb") as saved:
             # DRBD writes past the disk's cache, which may still have what an earlier call has read.
@@ -74,14 +84,18 @@ def has_same_data(disk: str, copy: Path, size: int) -> bool:
 
 
 def is_copy(nodes: Members, name: str, path: Path) -> bool:
-    """Compare all data: DRBD 8.4 keeps its UUID when a parted replica is promoted again.
+    """Return whether the file `path` has all data of this node's replica of DRBD `name`.
+
+    The UUID alone proves nothing: DRBD 8.4 keeps it when a parted replica is promoted again.
 
     Internal metadata may change without a write. It ends with a block of 4 KiB, which has the
     current UUID at byte 8, and the sectors of all metadata at byte 64.
     """
-    disk, size = nodes.run(f"drbdadm sh-ll-dev {quote(name)}").strip(), path.stat().st_size
+    disk = nodes.run(f"drbdadm sh-ll-dev {quote(name)}").strip()
+    size = path.stat().st_size
     if re.search(r"meta-disk\s+internal;", nodes.drbd_settings(name, here())):
-        peer, size = min(nodes.replicas(here())[name].peers()), size // 4096 * 4096
+        peer = min(nodes.replicas(here())[name].peers())
+        size = size // 4096 * 4096
         [uuids] = generations(nodes, name, here(), peer).values()
         with path.open("rb") as copy:
             copy.seek(size - 4096)
@@ -93,8 +107,11 @@ def is_copy(nodes: Members, name: str, path: Path) -> bool:
 
 
 def may_discard(nodes: Members, name: str) -> Iterator[str]:
-    """This replica is unused, and has a split brain. DRBD 9 would discard it without one too."""
-    holders = {node: each for node, each in nodes.holders(name).items() if each.has_disk}
+    """Yield why this node must not discard its replica of DRBD `name`.
+
+    The replica must be unused, and have a split brain. DRBD 9 would discard it without one too.
+    """
+    holders = {node: holder for node, holder in nodes.holders(name).items() if holder.has_disk}
     others = [node for node in holders if not is_here(node)]
     if not others or len(others) == len(holders):
         yield f"DRBD {name} is not up both here and on another node"

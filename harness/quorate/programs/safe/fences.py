@@ -25,24 +25,32 @@ class FenceDevice:
         self.is_stopped = role.lower() == "stopped"
 
     def param(self, name: str) -> str:
-        """Return a parameter, or ""."""
+        """Return the device's parameter `name`, or ""."""
         return self._parameters.get(name, "")
 
 
 def sbd_setting(nodes: Members, name: str, node: str | None = None) -> str:
-    """Return a value in a node's file. The last line of a name counts."""
-    found = re.findall(rf"(?m)^\s*(?:export +)?{name}=(.*)", nodes.run(SBD_FILES, node))
-    return "".join(found[-1:]).strip("\"' ")
+    """Return the value of `name` in SBD's file on `node`, or "". Its last line counts."""
+    values = re.findall(rf"(?m)^\s*(?:export +)?{name}=(.*)", nodes.run(SBD_FILES, node))
+    return values[-1].strip("\"' ") if values else ""
 
 
 def fence_setup(nodes: Members) -> FenceSetup[FenceDevice]:
-    """Return all that decides a fencing."""
+    """Return the running cluster's fence devices, levels, bans and options."""
     layout = Layout(nodes.cib)
-    primitives = (name for name, each in layout.resources.items() if each.tag == "primitive")
+    primitives = [name for name, element in layout.resources.items() if element.tag == "primitive"]
+    devices = [
+        FenceDevice(layout, name) for name in primitives if layout.agent(name)[0] == "stonith"
+    ]
     entries = {node: nodes.corosync_node(node_id) for node, node_id in nodes.ids.items()}
+
+    def sbd_options(node: str) -> str:
+        """Return SBD_OPTS of `node`; "" if it is offline."""
+        return sbd_setting(nodes, "SBD_OPTS", node) if node in nodes.online else ""
+
     return FenceSetup(
         nodes=[*nodes.ids],
-        configured=[FenceDevice(layout, n) for n in primitives if layout.agent(n)[0] == "stonith"],
+        configured=devices,
         levels=nodes.cib.findall("configuration/fencing-topology/*"),
         option=nodes.stated,
         ban=partial(_ban_of_device, nodes, layout),
@@ -54,21 +62,26 @@ def fence_setup(nodes: Members) -> FenceSetup[FenceDevice]:
             node: [value for key, value in entry.items() if key.startswith("ring")]
             for node, entry in entries.items()
         },
-        sbd_options=lambda n: sbd_setting(nodes, "SBD_OPTS", n) if n in nodes.online else "",
+        sbd_options=sbd_options,
     )
 
 
 def _ban_of_device(nodes: Members, layout: Layout, device: str, node: str) -> str:
-    """A node uses a device if it may run it, also in standby. crm_mon has evaluated the rules."""
+    """Return what keeps `node` from using the fence `device`, such as a constraint; or "".
+
+    A node uses a device if it may run it, also in standby. crm_mon has evaluated the rules.
+    """
     running = nodes.status.iterfind(f"resources//resource/node[@name='{node}']/..")
-    if any(plain_id(each) == device and each.get("failed") != "true" for each in running):
+    if any(plain_id(element) == device and element.get("failed") != "true" for element in running):
         return ""
     ids = layout.around(device)
     bans = [
-        b for b in nodes.status.iterfind(f"bans/ban[@node='{node}']") if b.get("resource") in ids
+        ban
+        for ban in nodes.status.iterfind(f"bans/ban[@node='{node}']")
+        if ban.get("resource") in ids
     ]
-    places = nodes.cib.iterfind("configuration/constraints/rsc_location")
-    scores = [*filter(None, (_score_on(each, ids, node) for each in places))]
+    locations = nodes.cib.iterfind("configuration/constraints/rsc_location")
+    scores = [score for location in locations if (score := _score_on(location, ids, node))]
     if bans and not _outweighs(scores, [number(ban.get("weight", "0")) for ban in bans]):
         return bans[0].get("id", "a constraint")
     if nodes.status.find(f"failures/*[@op_key='{device}_start_0'][@node='{node}']") is not None:
@@ -83,8 +96,11 @@ def _score_on(constraint: Element, ids: list[str], node: str) -> str:
     crm_mon lists no rule that allows, so any such rule counts as a score of 0.
     """
     pattern = constraint.get("rsc-pattern", "")
-    is_named = {constraint.get("rsc"), *(e.get("id") for e in constraint.iter("resource_ref"))}
-    if is_named.isdisjoint(ids) and not (pattern and matches_pattern(pattern, ids[0])):
+    named_ids = {
+        constraint.get("rsc"),
+        *(member.get("id") for member in constraint.iter("resource_ref")),
+    }
+    if named_ids.isdisjoint(ids) and not (pattern and matches_pattern(pattern, ids[0])):
         return ""
     if constraint.get("node", "").lower() == node.lower():
         score = constraint.get("score", "0")
@@ -94,4 +110,5 @@ def _score_on(constraint: Element, ids: list[str], node: str) -> str:
 
 
 def _outweighs(scores: list[str], bans: list[int]) -> bool:
+    """Return whether the allowing `scores` make up for the `bans`, of which none is infinite."""
     return min(bans) > -INFINITY and sum(map(number, scores)) + sum(bans) >= 0

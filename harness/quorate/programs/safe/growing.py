@@ -7,22 +7,29 @@ from collections.abc import Iterator
 from shlex import quote
 
 from quorate.programs.safe.members import Members
-from quorate.programs.safe.outputs import parsed
+from quorate.programs.safe.outputs import parse_xml
 from quorate.programs.safe.shell import here
 
 
-def of_vm_disk(nodes: Members, device: str, vm: str, target: str) -> Iterator[str]:
-    """The disk of the VM is that DRBD device itself. `virsh blockresize` would shrink another."""
-    definition = parsed(nodes.run(f"virsh dumpxml --domain {quote(vm)}"), "virsh")
+def vm_disk_problems(nodes: Members, device: str, vm: str, target: str) -> Iterator[str]:
+    """Yield why the disk `target` of `vm` is not simply the DRBD `device`, in raw format.
+
+    `virsh blockresize` would shrink any other disk.
+    """
+    definition = parse_xml(nodes.run(f"virsh dumpxml --domain {quote(vm)}"), "virsh")
     disks = {
-        each.get("dev"): disk for disk in definition.iter("disk") for each in disk.iter("target")
+        element.get("dev"): disk
+        for disk in definition.iter("disk")
+        for element in disk.iter("target")
     }
     if definition.get("id", "-1") == "-1":
         yield f"{vm} does not run on this node"
     elif (disk := disks.get(target)) is None:
         yield f"{vm} has no disk {target}; choose one of {', '.join(map(str, disks))}"
     else:
-        path = "".join(each.get("dev", each.get("file", "")) for each in disk.iterfind("source"))
+        path = "".join(
+            element.get("dev", element.get("file", "")) for element in disk.iterfind("source")
+        )
         if not path or nodes.run(f"readlink -m -- {quote(path)}").strip() != device:
             yield (
                 f"{target} of {vm} is {path or 'no local disk'}, not {device}; this step grows "
@@ -35,7 +42,10 @@ def of_vm_disk(nodes: Members, device: str, vm: str, target: str) -> Iterator[st
 
 
 def may_grow(nodes: Members, words: list[str], peers: list[str]) -> Iterator[str]:
-    """The VM's disk is the only volume of the resource, and each replica has room."""
+    """Yield why a VM's disk cannot grow. `words` are the resource, VM, disk and added size.
+
+    The VM's disk must be the only volume of the resource, and each replica must have room.
+    """
     name, vm, target, more = words
     replica = nodes.replicas(here()).get(name)
     if not replica or not replica.is_primary:
@@ -44,7 +54,7 @@ def may_grow(nodes: Members, words: list[str], peers: list[str]) -> Iterator[str
     if len(volumes := replica.of("device")) > 1:
         yield f"DRBD {name} has {len(volumes)} volumes; this step grows a resource with one"
         return
-    yield from of_vm_disk(nodes, f"/dev/drbd{volumes[0]['minor']}", vm, target)
+    yield from vm_disk_problems(nodes, f"/dev/drbd{volumes[0]['minor']}", vm, target)
     wanted = len(replica.peers() - replica.peers("peer-client", "yes"))
     hosts = {nodes.run("uname -n", peer).strip() for peer in peers} - {here()}
     if not wanted == len(hosts) == len(peers):

@@ -19,31 +19,47 @@ CAN_RUN = r"""[ -x $path ] && [ -s $path ] && ! head -n 1 $path | grep -qa "^#!.
 
 
 def fencing_policies(nodes: Members, name: str, node: str) -> list[str]:
-    """Return those that the kernel has for a DRBD resource, but `dont-care`."""
+    """Return the kernel's fencing policies for DRBD `name` on `node`, except `dont-care`."""
     return re.findall(r"\bfencing\s+(resource\S+);", nodes.drbd_settings(name, node))
 
 
 def handler_on(nodes: Members, name: str, node: str) -> tuple[str, str]:
-    """Return the command in a node's files, and the path of its program ("" if that cannot run)."""
-    files, option = nodes.drbd_files(node), "section[@name='handlers']/*[@name='fence-peer']"
-    own = files.findall(f"resource[@name='{name}']//{option}")
-    command = "".join(e.get("value", "") for e in (own or files.findall(f"common/{option}"))[:1])
-    program = quote("".join(command.split()[:1]))
+    """Return the fence-peer command of DRBD `name` on `node`, and the path of its program.
+
+    The path is "" if the program cannot run.
+    """
+    files = nodes.drbd_files(node)
+    option = "section[@name='handlers']/*[@name='fence-peer']"
+    handlers = files.findall(f"resource[@name='{name}']//{option}") or files.findall(
+        f"common/{option}"
+    )
+    command = handlers[0].get("value", "") if handlers else ""
+    if not command:
+        return "", ""
+    words = command.split()
+    program = quote(words[0] if words else "")
     script = f"if path=$(command -v {program}) && {CAN_RUN}; then echo $path; fi"
-    return command, command and nodes.run(script, node).strip()
+    return command, nodes.run(script, node).strip()
 
 
-def of_handlers(nodes: Members, name: str, gone: Collection[str], layout: Layout) -> Iterator[Harm]:
-    """After a sudden loss of a replica, DRBD writes on only if its handler succeeds."""
+def handler_harms_after_loss(
+    nodes: Members, name: str, gone: Collection[str], layout: Layout
+) -> Iterator[Harm]:
+    """Yield a harm if DRBD `name` would stop writing after the sudden loss of the nodes `gone`.
+
+    It writes on only if its fence-peer handler succeeds.
+    """
     holders = nodes.holders(name)
     is_used = any(replica.is_primary for replica in holders.values())
     if not (is_used and any(holders[node].has_disk for node in gone if node in holders)):
         return
     left = [node for node in holders if node not in gone and holders[node].has_disk]
     left = [node for node in left if holders[node].is_primary] or left
-    limit_s = min((layout.timeout_s(n, "promote") for n in layout.promoters(name)), default=20)
+    limit_s = min(
+        (layout.timeout_s(primitive, "promote") for primitive in layout.promoters(name)), default=20
+    )
     faults = {
-        node: _needs_handler(nodes, name, node) and _handler(nodes, name, node).fault(limit_s)
+        node: _needs_handler(nodes, name, node) and _read_handler(nodes, name, node).fault(limit_s)
         for node in left
     }
     if faults and all(faults.values()):
@@ -58,7 +74,8 @@ def _needs_handler(nodes: Members, name: str, node: str) -> bool:
     return any(depends_on_handler(policy, is_primary=is_primary) for policy in policies)
 
 
-def _handler(nodes: Members, name: str, node: str) -> Handler:
+def _read_handler(nodes: Members, name: str, node: str) -> Handler:
+    """Return the facts that decide whether the handler of DRBD `name` on `node` succeeds."""
     command, path = handler_on(nodes, name, node)
     marks = path and nodes.run(f"grep -Is {quote(WRAPPER_MARK)} {quote(path)} || true", node)
     utils = re.search(r"DRBDADM_VERSION=(\S+)", nodes.run("drbdadm --version", node))
@@ -71,16 +88,24 @@ def _handler(nodes: Members, name: str, node: str) -> Handler:
     )
 
 
-def of_handler(nodes: Members, name: str, primary: str, spared: list[str]) -> Iterator[Harm]:
-    """DRBD's handler may fence a node, unless it is known only to ban or outdate the replica."""
+def handler_harms_after_cut(
+    nodes: Members, name: str, primary: str, spared: list[str]
+) -> Iterator[Harm]:
+    """Yield the harms if the handler of DRBD `name` runs on `primary`, and `spared` are cut off.
+
+    It may be missing, fail, or fence a node. Only one that is known just to ban or outdate the
+    replica fences none.
+    """
     command, path = handler_on(nodes, name, primary)
     if not path:
         why = f"its fence-peer handler is missing on {primary}"
         yield Harm("diverges", name, f"DRBD {name} can hang or diverge: {why}")
-    elif fault := _handler(nodes, name, primary).fault(float("inf")):
+    elif fault := _read_handler(nodes, name, primary).fault(float("inf")):
         yield Harm("data", name, f"DRBD {name} would not write on {primary}: it {fault}")
     elif not re.search(GENTLE, command):
         text = nodes.run(f"grep -Iv '^ *#' {quote(path)} || true", primary)
         if not re.search(GENTLE, text) or re.search("stonith_admin|fence_node", text):
-            by = f"{command.split()[0]}, the fence-peer handler of DRBD {name}"
-            yield from (Harm("fences", each, f"{each} can be fenced by {by}") for each in spared)
+            handler = f"{command.split()[0]}, the fence-peer handler of DRBD {name}"
+            yield from (
+                Harm("fences", node, f"{node} can be fenced by {handler}") for node in spared
+            )

@@ -9,7 +9,7 @@ from xml.etree.ElementTree import Element
 
 from quorate.programs.safe.members import Members
 from quorate.programs.safe.outputs import OF_NODE, PROMOTED_ROLES, plain_id
-from quorate.programs.safe.sbd import of_sbd
+from quorate.programs.safe.sbd import sbd_problems
 from quorate.programs.safe.shell import is_here
 from quorate.survival.corosync_outputs import links_in, tally_in
 from quorate.survival.drbd_events import WORKING, DrbdState
@@ -24,8 +24,11 @@ GIVEN_UP = "is stopped after a failed start"
 CONNECTED = {"connection": "Connected", "replication": "Established"}
 
 
-def of_cluster(nodes: Members, absent: str) -> Iterator[str]:
-    """Pacemaker is in charge, and would fence a lost node."""
+def cluster_problems(nodes: Members, absent: str) -> Iterator[str]:
+    """Yield why Pacemaker is busy, is not in charge, or would not fence a lost node.
+
+    `absent` is a node that is meant to be out, or "".
+    """
     may_lack = absent and nodes.option("no-quorum-policy") in ("ignore", "freeze")
     dc = nodes.status.find("summary/current_dc[@name]")
     if dc is None or not (may_lack or dc.get("with_quorum") == "true"):
@@ -40,25 +43,32 @@ def of_cluster(nodes: Members, absent: str) -> Iterator[str]:
         yield f"the fencing of {fencing.get('target')} is pending"
 
 
-def of_members(status: Element, absent: str) -> Iterator[str]:
-    """All nodes are in service, but the one that is out."""
+def member_problems(status: Element, absent: str) -> Iterator[str]:
+    """Yield each node in `status` that is out of service, and `absent` if it is still in it."""
     voters = {node.get("name") for node in status.iterfind(ONLY_VOTES)}
     for node in status.iterfind("nodes/node"):
-        name, states = node.get("name"), {key for key, on in node.items() if on == "true"}
+        name = node.get("name")
+        states = {key for key, value in node.items() if value == "true"}
+        is_active = "online" in states and "standby" not in states
         if "unclean" in states:
             yield f"{name} is lost, and not fenced"
         elif name != absent:
-            states -= {"standby"} if name in voters else set()
-            wrong = [state for state in UNFIT if state in states]
-            yield from (
-                f"{name}: {state}" for state in (wrong if "online" in states else ["offline"])
-            )
-        elif node.get("resources_running") != "0" or {"online", "standby"} & states == {"online"}:
+            if name in voters:
+                states.discard("standby")
+            if "online" in states:
+                yield from (f"{name}: {state}" for state in UNFIT if state in states)
+            else:
+                yield f"{name}: offline"
+        elif node.get("resources_running") != "0" or is_active:
             yield f"{name} is still in service"
 
 
-def of_resources(status: Element, absent: str, discard: str) -> Iterator[str]:
-    """All that is not disabled runs. A fence device may have no place while a node is out."""
+def resource_problems(status: Element, absent: str, discard: str) -> Iterator[str]:
+    """Yield each resource in `status` that has failed, is busy, is stopped or is banned.
+
+    A fence device may have no place while the node `absent` is out. While a replica is to be
+    discarded, stops and bans are expected.
+    """
     for failure in status.iterfind("failures/failure"):
         yield f"{failure.get('op_key')} has failed on {failure.get('node')}; fix and clean it up"
     runs: dict[str, bool] = {}
@@ -71,22 +81,32 @@ def of_resources(status: Element, absent: str, discard: str) -> Iterator[str]:
         is_spare = absent and resource.get("resource_agent", "").startswith("stonith:")
         if not is_spare and resource.get("target_role", "").lower() != "stopped":
             runs[name] = runs.get(name, False) or role != "Stopped"
-    failed = {each.get("op_key") for each in status.iterfind("failures/failure")}
-    for name in (name for name in runs if not runs[name] and not discard):
-        yield f"{name} {GIVEN_UP if f'{name}_start_0' in failed else 'is stopped'}"
-    for ban in () if absent or discard else status.iterfind("bans/ban"):
+    if discard:
+        return
+    failed = {failure.get("op_key") for failure in status.iterfind("failures/failure")}
+    for name, is_running in runs.items():
+        if not is_running:
+            state = GIVEN_UP if f"{name}_start_0" in failed else "is stopped"
+            yield f"{name} {state}"
+    if not absent:
+        yield from _leftover_bans(status)
+
+
+def _leftover_bans(status: Element) -> Iterator[str]:
+    """Yield each ban in `status` that a move or DRBD's fence-peer handler has left."""
+    for ban in status.iterfind("bans/ban"):
         if ban.get("id", "").startswith(("cli-ban-", "drbd-fence-by-handler")):
             yield f"a constraint keeps {ban.get('resource')} from a node: {ban.get('id')}"
 
 
-def of_links(answer: str, absent_id: str) -> Iterator[str]:
-    """All links are up, but those to the node that is out."""
+def link_problems(answer: str, absent_id: str) -> Iterator[str]:
+    """Yield each link that is down in a node's `answer`, but those to the node `absent_id`."""
     for link, (_, down) in links_in(answer).items():
         yield from (f"link {link} to node {peer} is down" for peer in down if peer != absent_id)
 
 
-def of_votes(nodes: Members, answer: str, absent_id: str) -> Iterator[str]:
-    """All votes are there, but those of the node that is out."""
+def vote_problems(nodes: Members, answer: str, absent_id: str) -> Iterator[str]:
+    """Yield that votes are missing in a node's `answer`, beyond those of the node `absent_id`."""
     if not (tally := tally_in(answer)):
         yield "Corosync reports no votes"
         return
@@ -97,8 +117,11 @@ def of_votes(nodes: Members, answer: str, absent_id: str) -> Iterator[str]:
         yield f"{tally.total} of {tally.expected} votes"
 
 
-def of_replica(replica: DrbdState, excused: int = 0) -> Iterator[str]:
-    """The replica can write, and is in step with all peers but as many as are `excused`."""
+def replica_problems(replica: DrbdState, excused: int = 0) -> Iterator[str]:
+    """Yield each wrong state of `replica`, such as "disk:Outdated".
+
+    As many peers as are `excused` may be out of step.
+    """
     wrong: dict[str, list[str]] = {}
     for line in replica.lines:
         wanted = {**WORKING, **CONNECTED}
@@ -106,44 +129,60 @@ def of_replica(replica: DrbdState, excused: int = 0) -> Iterator[str]:
             wanted["disk"] = "UpToDate"
         if line.get("peer-client") != "yes" and line.get("replication") != "Off":
             wanted["peer-disk"] = "UpToDate"
-        for key in (key for key in wanted if line.get(key, wanted[key]) != wanted[key]):
-            peer = line.get("peer-node-id", "0") if key in (*CONNECTED, "peer-disk") else ""
-            wrong.setdefault(peer, []).append(f"{key}:{line[key]}")
+        for key, good_state in wanted.items():
+            if line.get(key, good_state) != good_state:
+                peer = line.get("peer-node-id", "0") if key in (*CONNECTED, "peer-disk") else ""
+                wrong.setdefault(peer, []).append(f"{key}:{line[key]}")
     yield from wrong.pop("", ())
     if len(wrong) > excused:
         yield from (state for states in wrong.values() for state in states)
 
 
-def of_drbd(nodes: Members, node: str, absent: str, discard: str) -> Iterator[str]:
-    """Each replica works. Only a peer that is none of the remaining members may be missing."""
+def drbd_problems(nodes: Members, node: str, absent: str, discard: str) -> Iterator[str]:
+    """Yield each wrong state of the DRBD replicas on `node`.
+
+    Only a peer that is none of the remaining members may be missing.
+    """
     for name, replica in nodes.replicas(node).items():
         excused = len(replica.peers()) if discard else 0
-        if absent and [*of_replica(replica)]:
-            holders = [n for n in nodes.online if n != absent and name in nodes.replicas(n)]
-            excused = int(len(replica.peers()) >= len(holders))
+        if absent and [*replica_problems(replica)]:
+            holders = [
+                member
+                for member in nodes.online
+                if member != absent and name in nodes.replicas(member)
+            ]
+            excused = 1 if len(replica.peers()) >= len(holders) else 0
         if not discard or (name == discard and not is_here(node)):
-            yield from (f"DRBD {name} has {state}" for state in of_replica(replica, excused))
+            yield from (f"DRBD {name} has {state}" for state in replica_problems(replica, excused))
 
 
-def of_nodes(nodes: Members, absent: str, discard: str, leaving: str) -> Iterator[str]:
-    """Ask each member. Pacemaker knows neither its links nor the state of its disks."""
+def node_problems(nodes: Members, absent: str, discard: str, leaving: str) -> Iterator[str]:
+    """Ask each online member, and yield its problems with links, votes, DRBD and SBD.
+
+    Pacemaker knows neither a node's links nor the state of its disks.
+    """
     absent_id = nodes.ids.get(absent, "")
-    for name in sorted((n for n in nodes.online if n != absent), key=is_here, reverse=True):
+    members = [name for name in nodes.online if name != absent]
+    for name in sorted(members, key=is_here, reverse=True):
         answer = nodes.run(OF_NODE, name)
-        found = *of_links(answer, absent_id), *of_votes(nodes, answer, absent_id)
-        # SBD takes a corrected file only after its node was taken out.
-        sbd = () if name == leaving else of_sbd(nodes, name, absent or leaving)
-        found += *of_drbd(nodes, name, absent, discard), *sbd
-        yield from (f"{name}: {reason}" for reason in found)
+        problems = [*link_problems(answer, absent_id), *vote_problems(nodes, answer, absent_id)]
+        problems += drbd_problems(nodes, name, absent, discard)
+        if name != leaving:  # SBD takes a corrected file only after its node was taken out
+            problems += sbd_problems(nodes, name, absent or leaving)
+        yield from (f"{name}: {problem}" for problem in problems)
 
 
 def health(
     nodes: Members, absent: str = "", discard: str = "", leaving: str = "", *, is_last: bool
 ) -> Iterator[str]:
-    """Yield what is wrong now. A wait logs in to no other node while this one has a reason."""
+    """Yield what is wrong with the cluster now, given that the node `absent` is meant to be out.
+
+    `discard` is a DRBD resource with a split brain, and `leaving` a node that is to be taken out.
+    Until the last check of a wait, it logs in to no other node while this one has a reason.
+    """
     absent = absent and nodes.named(absent)
-    found = [*of_cluster(nodes, absent), *of_members(nodes.status, absent)]
-    found += of_resources(nodes.status, absent, discard)
-    yield from found
-    if is_last or not found:
-        yield from islice(of_nodes(nodes, absent, discard, leaving), None if is_last else 1)
+    problems = [*cluster_problems(nodes, absent), *member_problems(nodes.status, absent)]
+    problems += resource_problems(nodes.status, absent, discard)
+    yield from problems
+    if is_last or not problems:
+        yield from islice(node_problems(nodes, absent, discard, leaving), None if is_last else 1)

@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterator
 from xml.etree.ElementTree import Element
 
-from quorate.programs.safe.outputs import PROMOTED, options_of, pairs, plain_id, spoken
+from quorate.programs.safe.outputs import PROMOTED, options_of, pairs, plain_id, service_in_words
 from quorate.programs.safe.scheduler import Simulation
 
 INFINITY = 1000000
@@ -25,34 +25,46 @@ class Hindrances:
         self.layout, self._scores = result.layout, result.scores
 
     def why_not(self, service: str, candidates: Collection[str]) -> str:
-        """Return what keeps a service from each of these nodes."""
+        """Return what keeps `service` from each of the nodes `candidates`."""
         reasons = (
-            self._obstacle(service, node, {service})
-            or self._of_followers(service, node)
-            or self._score(service, node)
+            self._first_obstacle(service, node, {service})
+            or self._obstacle_of_follower(service, node)
+            or self._describe_scores(service, node)
             for node in candidates
         )
         return ", and ".join(dict.fromkeys(reasons)) or "no other node is online"
 
-    def _obstacle(self, service: str, node: str, seen: set[str]) -> str:
-        """Return the first cause on the chain of what the service needs."""
-        if own := next(self._own_obstacles(service, node), ""):
-            return own
+    def _first_obstacle(self, service: str, node: str, seen: set[str]) -> str:
+        """Return the first cause that keeps `service`, or what it needs, from `node`; or "".
+
+        `seen` has the services that were followed already.
+        """
+        if direct := next(self._direct_obstacles(service, node), ""):
+            return direct
         name = service.removesuffix(PROMOTED)
         if name != service and node not in self.runs.get(name, ()):
-            return self._obstacle(name, node, seen | {name})
-        for tie in (each for each in self.layout.ties if each.follower == service):
-            places, leader = self.runs.get(tie.leader, []), spoken(tie.leader)
+            return self._first_obstacle(name, node, seen | {name})
+        for tie in self.layout.ties:
+            if tie.follower != service:
+                continue
+            places, leader = self.runs.get(tie.leader, []), service_in_words(tie.leader)
             if tie.how == "apart" and node in places:
-                return f"{tie.source} keeps {spoken(service)} apart from {leader} on {node}"
-            is_missing = {"with": node not in places, "after": not places}.get(tie.how)
+                return (
+                    f"{tie.source} keeps {service_in_words(service)} apart from {leader} on {node}"
+                )
+            lacks_companion = tie.how == "with" and node not in places
+            lacks_predecessor = tie.how == "after" and not places
+            is_missing = lacks_companion or lacks_predecessor
             if is_missing and tie.leader not in seen:
                 seen.add(tie.leader)
-                cause = self._obstacle(tie.leader, node, seen) or self._score(tie.leader, node)
-                return f"{spoken(service)} needs {leader} ({tie.source}), but {cause}"
+                cause = self._first_obstacle(tie.leader, node, seen) or self._describe_scores(
+                    tie.leader, node
+                )
+                return f"{service_in_words(service)} needs {leader} ({tie.source}), but {cause}"
         return next(self._shortages(service, node), "")
 
-    def _own_obstacles(self, service: str, node: str) -> Iterator[str]:
+    def _direct_obstacles(self, service: str, node: str) -> Iterator[str]:
+        """Yield what keeps `service` itself from `node`: the node's state, bans and failures."""
         name, ids = service.removesuffix(PROMOTED), self.layout.around(service)
         for state in self.status.iterfind(f"nodes/node[@name='{node}']"):
             if state.get("online") != "true":
@@ -61,7 +73,7 @@ class Hindrances:
             yield from (f"{node} is in {key}" for key in unfit)
         for ban in self._bans(service, node):
             if number(ban.get("weight", "0")) <= -INFINITY:
-                yield f"{self._named(ban)} keeps {spoken(service)} from {node}"
+                yield f"{self._describe_ban(ban)} keeps {service_in_words(service)} from {node}"
         for history in self.status.iterfind(f"node_history/node[@name='{node}']/*[@fail-count]"):
             limit = number(history.get("migration-threshold", "1"))
             if plain_id(history) == name and number(history.get("fail-count", "0")) >= limit > 0:
@@ -71,9 +83,12 @@ class Hindrances:
             yield f"{name} is not installed on {node}"
         if self.status.find(f"resources//resource[@id='{name}'][@managed='false']") is not None:
             yield f"{name} is unmanaged"
-        for each in ids:
-            if pairs(self.layout.resources[each]).get("target-role", "").lower() == "stopped":
-                yield f"{each} is disabled"
+        for resource_id in ids:
+            if (
+                pairs(self.layout.resources[resource_id]).get("target-role", "").lower()
+                == "stopped"
+            ):
+                yield f"{resource_id} is disabled"
 
     def _bans(self, service: str, node: str) -> Iterator[Element]:
         """Yield the constraints that the scheduler counts against a service on a node."""
@@ -83,28 +98,33 @@ class Hindrances:
             if ban.get("resource") in ids and (is_role or not of_role):
                 yield ban
 
-    def _named(self, ban: Element) -> str:
-        """Name a ban by its constraint, with the attributes that its rule reads."""
+    def _describe_ban(self, ban: Element) -> str:
+        """Return the constraint behind `ban` in words, with the attributes that its rule reads."""
         name = ban.get("id", "")
-        constraints = self.cib.iterfind("configuration/constraints/rsc_location")
-        found = (each for each in constraints if name in [part.get("id") for part in each.iter()])
-        constraint, values = next(found, ban), self._attributes(ban.get("node", ""))
-        read = dict.fromkeys(each.get("attribute", "") for each in constraint.iter("expression"))
-        said = [
+        constraint = ban
+        for location in self.cib.iterfind("configuration/constraints/rsc_location"):
+            if any(part.get("id") == name for part in location.iter()):
+                constraint = location
+                break
+        values = self._node_attributes(ban.get("node", ""))
+        keys = (expression.get("attribute", "") for expression in constraint.iter("expression"))
+        facts = [
             f"{key}={values[key]}" if key in values else f"{key} is not set"
-            for key in read
+            for key in dict.fromkeys(keys)
             if not key.startswith("#")
         ]
-        return f"the constraint {constraint.get('id')}" + (f" ({', '.join(said)})" if said else "")
+        text = f"the constraint {constraint.get('id')}"
+        return f"{text} ({', '.join(facts)})" if facts else text
 
-    def _attributes(self, node: str) -> dict[str, str]:
+    def _node_attributes(self, node: str) -> dict[str, str]:
+        """Return the attributes of `node` by their names."""
         return pairs(self.status, f"node_attributes/node[@name='{node}']/attribute")
 
     def _shortages(self, service: str, node: str) -> Iterator[str]:
         """Yield what the node lacks: a promotion score, capacity, or a score above zero."""
         name = service.removesuffix(PROMOTED)
         if name != service:
-            if (score := self._attributes(node).get(f"master-{name}")) is None:
+            if (score := self._node_attributes(node).get(f"master-{name}")) is None:
                 yield f"{node} has no promotion score for {name}"
             elif score.startswith("-"):
                 yield f"{node} has the promotion score {score} for {name}"
@@ -117,38 +137,47 @@ class Hindrances:
                     yield f"{name} needs {key}={need}, and {node} has {has} left"
         for ban in self._bans(service, node):
             weight = f"the score {ban.get('weight')} on {node}"
-            yield f"{self._named(ban)} gives {spoken(service)} {weight}"
+            yield f"{self._describe_ban(ban)} gives {service_in_words(service)} {weight}"
 
-    def _of_followers(self, service: str, node: str) -> str:
-        """A service stays where those that run with it can stay."""
+    def _obstacle_of_follower(self, service: str, node: str) -> str:
+        """Return why a service that must run with `service` cannot run on `node`; or "".
+
+        A service stays where those that run with it can stay.
+        """
         for tie in self.layout.ties:
             is_held = tie.leader == service and tie.how == "with" and tie.follower in self.runs
-            if is_held and (cause := next(self._own_obstacles(tie.follower, node), "")):
-                return f"{spoken(tie.follower)} runs with it ({tie.source}), and {cause}"
+            if is_held and (cause := next(self._direct_obstacles(tie.follower, node), "")):
+                return f"{service_in_words(tie.follower)} runs with it ({tie.source}), and {cause}"
         return ""
 
-    def _score(self, service: str, node: str) -> str:
+    def _describe_scores(self, service: str, node: str) -> str:
+        """Return in words the score of `service` on `node`, and its scores where it runs."""
         name = service.removesuffix(PROMOTED)
         kind = "allocation" if name == service else "promotion"
         pattern = rf"(?m)(?:^| ){re.escape(name)}(?::\d+)? {kind} score on (\S+): (\S+)"
         scores = dict(re.findall(pattern, self._scores))
         if node not in scores:
-            return f"no constraint allows {spoken(service)} on {node}"
-        places = (each for each in self.runs.get(service, ()) if each in scores)
-        others = "".join(f", and {scores[n]} on {n}{self._pinned_by(service, n)}" for n in places)
-        return f"{spoken(service)} has the score {scores[node]} on {node}{others}"
+            return f"no constraint allows {service_in_words(service)} on {node}"
+        text = f"{service_in_words(service)} has the score {scores[node]} on {node}"
+        for place in self.runs.get(service, ()):
+            if place in scores:
+                text += f", and {scores[place]} on {place}{self._pinned_by(service, place)}"
+        return text
 
     def _pinned_by(self, service: str, node: str) -> str:
-        """Name what holds a service, or one that runs with it, on a node against any move."""
-        ties = (tie for tie in self.layout.ties if tie.how == "with")
-        friends = [
-            (tie.leader, tie.follower) for tie in ties if service in (tie.leader, tie.follower)
-        ]
-        ids = {each for one in {service}.union(*friends) for each in self.layout.around(one)}
+        """Return " by ..." with what holds `service` on `node` against any move; or "".
+
+        That may also hold a service that runs with it.
+        """
+        together = {service}
+        for tie in self.layout.ties:
+            if tie.how == "with" and service in (tie.leader, tie.follower):
+                together.update((tie.leader, tie.follower))
+        ids = {resource_id for member in together for resource_id in self.layout.around(member)}
         for rule in self.cib.iterfind(f"configuration/constraints/rsc_location[@node='{node}']"):
             if rule.get("rsc") in ids and number(rule.get("score", "0")) >= INFINITY:
                 return f" by the constraint {rule.get('id')}"
-        owners = [self.layout.resources[each] for each in ids]
+        owners = [self.layout.resources[resource_id] for resource_id in ids]
         for owner in (*owners, *self.cib.iterfind("configuration/rsc_defaults")):
             if pairs(owner).get("resource-stickiness", "").upper().lstrip("+") == "INFINITY":
                 return " by resource-stickiness=INFINITY"

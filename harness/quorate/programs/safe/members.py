@@ -12,7 +12,7 @@ from quorate.programs.safe.outputs import (
     OF_NODE,
     STATUS,
     options_of,
-    parsed,
+    parse_xml,
     placement,
 )
 from quorate.programs.safe.shell import Ask, Unanswered, short
@@ -23,7 +23,7 @@ class Members:
     """The nodes of the cluster. Each question is put once."""
 
     def __init__(self, asker: Ask, member: str = "") -> None:
-        """`member` answers for the cluster."""
+        """Ask through `asker`. `member` answers for the cluster; by default, this node."""
         self._ask, self._member = cache(asker), member
 
     def run(self, command: str, node: str | None = None, stdin: str = "") -> str:
@@ -32,11 +32,13 @@ class Members:
 
     @cached_property
     def status(self) -> Element:
-        return parsed(self.run(STATUS), "crm_mon")
+        """The XML of crm_mon."""
+        return parse_xml(self.run(STATUS), "crm_mon")
 
     @cached_property
     def cib(self) -> Element:
-        return parsed(self.run("cibadmin --query"), "cibadmin")
+        """The running cluster's CIB."""
+        return parse_xml(self.run("cibadmin --query"), "cibadmin")
 
     @cached_property
     def ids(self) -> dict[str, str]:
@@ -46,20 +48,21 @@ class Members:
 
     @cached_property
     def online(self) -> list[str]:
+        """The names of the members that are online."""
         members = self.status.iterfind("nodes/node[@type='member'][@online='true']")
         return [node.get("name", "") for node in members]
 
     def option(self, name: str) -> str:
         """Return a cluster option as Pacemaker has evaluated it."""
-        return "".join(each.get(name, "") for each in self.status.iter("cluster_options"))
+        return "".join(options.get(name, "") for options in self.status.iter("cluster_options"))
 
     def stated(self, name: str) -> str:
-        """Return a cluster option as the CIB states it, by its name in Pacemaker 2.1; or ""."""
+        """Return the CIB's value of the cluster option `name`, as Pacemaker 2.1 calls it; or ""."""
         options = options_of(self.cib)
         return options.get(name) or options.get(name.replace("stonith-", "fencing-"), "")
 
     def named(self, name: str) -> str:
-        """Return Pacemaker's name of a node. That or the host name may lack the domain."""
+        """Return Pacemaker's name for the node `name`. Either name may lack the domain."""
         alike = [member for member in self.ids if short(member) == short(name)]
         if name not in self.ids and len(alike) != 1:
             raise Unanswered(f"there is no node {name}; choose one of {', '.join(self.ids)}")
@@ -71,7 +74,7 @@ class Members:
 
     def holders(self, name: str) -> dict[str, DrbdState]:
         """Return the replica of a DRBD resource on each online member that has one."""
-        return {node: found for node in self.online if (found := self.replicas(node).get(name))}
+        return {node: replica for node in self.online if (replica := self.replicas(node).get(name))}
 
     def drbd_settings(self, name: str, node: str) -> str:
         """Return the options and addresses that the kernel has for a DRBD resource."""
@@ -82,12 +85,12 @@ class Members:
 
     def drbd_files(self, node: str) -> Element:
         """Return DRBD's configuration with all files that it includes."""
-        return parsed(self.run("drbdadm dump-xml all", node), "drbdadm")
+        return parse_xml(self.run("drbdadm dump-xml all", node), "drbdadm")
 
     def corosync_setting(self, key: str) -> str:
         """Return a value of the running Corosync, or "" if it has none."""
-        found = re.search(rf"(?m)^{re.escape(key)} \(\w+\) = (.*)", self.run("corosync-cmapctl"))
-        return found[1] if found else ""
+        line = re.search(rf"(?m)^{re.escape(key)} \(\w+\) = (.*)", self.run("corosync-cmapctl"))
+        return line[1] if line else ""
 
     def corosync_node(self, node_id: str) -> dict[str, str]:
         """Return a node's entry in Corosync's nodelist."""
@@ -95,14 +98,14 @@ class Members:
         pattern = r"(?m)^nodelist\.node\.(\d+)\.(\S+) \(\w+\) = (.*)"
         for place, key, value in re.findall(pattern, self.run("corosync-cmapctl")):
             entries.setdefault(place, {})[key] = value
-        return next((each for each in entries.values() if each.get("nodeid") == node_id), {})
+        return next((entry for entry in entries.values() if entry.get("nodeid") == node_id), {})
 
     def runs_qnetd(self, node: str) -> bool:
         """Return whether a node has the address of the quorum device's server."""
         if not (wanted := self._qnetd_addresses(node)):
             return False
-        own = re.findall(r"inet6? ([^/\s]+)", self.run("ip -o address", node))
-        return not wanted.isdisjoint(own)
+        addresses = re.findall(r"inet6? ([^/\s]+)", self.run("ip -o address", node))
+        return not wanted.isdisjoint(addresses)
 
     def has_vm_with_qnetd(self, node: str) -> bool:
         """Return whether a VM on `node` has qnetd's MAC address, by the node's ARP table."""
@@ -110,10 +113,11 @@ class Members:
             return False
         cards = self.run("grep -hs '<mac address' /run/libvirt/qemu/*.xml || true", node)
         neighbours = self.run("ip neighbour", node) if cards else ""
-        found = re.findall(r"(?m)^(\S+) .*\blladdr (\S+)", neighbours)
-        return any(address in wanted and mac in cards for address, mac in found)
+        entries = re.findall(r"(?m)^(\S+) .*\blladdr (\S+)", neighbours)
+        return any(address in wanted and mac in cards for address, mac in entries)
 
     def _qnetd_addresses(self, node: str) -> set[str]:
+        """Return the addresses of the quorum device's server, as `node` resolves its name."""
         if not (host := self.corosync_setting("quorum.device.net.host")):
             return set()
         answer = self.run(f"getent ahosts {quote(host)} || true", node)
@@ -124,7 +128,7 @@ class Members:
         files = self.run("ls /run/libvirt/qemu 2>/dev/null || true", node).splitlines()
         if not (running := [name[: -len(".xml")] for name in files if name.endswith(".xml")]):
             return []
-        paths = " ".join(map(quote, self._parameters("config")))
+        paths = " ".join(map(quote, self._parameter_values("config")))
         names = self.run(f"grep -hs '<name>' -- /dev/null {paths} || true", node)
         return [vm for vm in running if vm not in re.findall(r"<name>\s*(.*?)\s*<", names)]
 
@@ -136,8 +140,16 @@ class Members:
         if not (up := self.replicas(node)):
             return []
         layout, runs, member = Layout(self.cib), placement(self.status), self.named(node)
-        return [n for n in up if all(member not in runs.get(e, ()) for e in layout.promoters(n))]
+        unmanaged = []
+        for name in up:
+            places = [
+                place for primitive in layout.promoters(name) for place in runs.get(primitive, ())
+            ]
+            if member not in places:
+                unmanaged.append(name)
+        return unmanaged
 
-    def _parameters(self, name: str) -> list[str]:
-        found = self.cib.iterfind(f"configuration/resources//nvpair[@name='{name}']")
-        return [pair.get("value", "") for pair in found]
+    def _parameter_values(self, name: str) -> list[str]:
+        """Return each value that any resource has for the parameter `name`."""
+        pairs = self.cib.iterfind(f"configuration/resources//nvpair[@name='{name}']")
+        return [pair.get("value", "") for pair in pairs]

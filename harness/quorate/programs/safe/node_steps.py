@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from shlex import quote
 
-from quorate.programs.safe.leaving import left_behind, without
+from quorate.programs.safe.leaving import forecast_without, left_behind
 from quorate.programs.safe.members import Members
 from quorate.programs.safe.question import foresee
 from quorate.programs.safe.shell import here, short
@@ -13,14 +13,14 @@ from quorate.programs.safe.votes import lack_of_quorum, running_votes
 
 
 def may_leave(nodes: Members, name: str) -> Iterator[str]:
-    """A node that is out, and still votes, can stop its Corosync."""
+    """Yield why the node `name`, which is out but still votes, must not stop its Corosync."""
     node = nodes.named(name)
     if node in nodes.online and lack_of_quorum(nodes, [node], "stop"):
-        yield from (harm.text for harm in without(nodes, [node], "stop").harms)
+        yield from (harm.text for harm in forecast_without(nodes, [node], "stop").harms)
 
 
 def may_take_out(nodes: Members, node: str) -> Iterator[str]:
-    """The step is typed on that node, and does no harm."""
+    """Yield why `node` must not be taken out: it is not this node, or its stop does harm."""
     if (name := nodes.run("crm_node --name").strip()) != node:
         yield f"Pacemaker's name of this node is {name}, not {node}"
     else:
@@ -28,7 +28,7 @@ def may_take_out(nodes: Members, node: str) -> Iterator[str]:
 
 
 def may_return(nodes: Members, node: str, host: str) -> Iterator[str]:
-    """The node has exactly that name, is the `host` if there is one, and disturbs nobody."""
+    """Yield why `node` must not return: it has another name, is not `host`, or does harm."""
     if (name := nodes.named(host or node)) != node:
         yield f"Pacemaker's name of {host or 'that node'} is {name}, not {node}"
     else:
@@ -36,7 +36,7 @@ def may_return(nodes: Members, node: str, host: str) -> Iterator[str]:
 
 
 def may_mask(nodes: Members) -> Iterator[str]:
-    """Pacemaker owns all that libvirt-guests and drbd.service would look after."""
+    """Yield each VM and DRBD resource here that still needs libvirt-guests or drbd.service."""
     for vm in nodes.own_vms(here()):
         yield f"the VM {vm} is no resource of Pacemaker, so it needs libvirt-guests"
     for name in nodes.own_replicas(here()):
@@ -45,7 +45,7 @@ def may_mask(nodes: Members) -> Iterator[str]:
 
 
 def may_reboot(nodes: Members) -> Iterator[str]:
-    """Nothing ends with this machine, on which Pacemaker is stopped."""
+    """Yield what would end with a reboot of this machine, on which Pacemaker is stopped."""
     yield from (harm.text for harm in left_behind(nodes, here()))
     if nodes.runs_qnetd(here()):
         votes = running_votes(nodes)
@@ -54,7 +54,7 @@ def may_reboot(nodes: Members) -> Iterator[str]:
 
 
 def may_confirm(nodes: Members, name: str) -> Iterator[str]:
-    """Pacemaker waits for the fencing of a node, which shows no sign of life."""
+    """Yield why the fencing of node `name` must not be confirmed: none is due, or it is alive."""
     node = nodes.named(name)
     if nodes.status.find(f"nodes/node[@name='{node}'][@unclean='true']") is None:
         yield f"Pacemaker does not wait for the fencing of {node}"

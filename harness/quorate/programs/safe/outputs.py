@@ -16,8 +16,8 @@ PROMOTED = ":promoted"
 """A service is a primitive. With this ending, it is the promoted role of that primitive."""
 
 
-def parsed(text: str, program: str) -> Element:
-    """Return the XML that a program has printed."""
+def parse_xml(text: str, program: str) -> Element:
+    """Return `text`, which `program` has printed, as XML. Raises Unanswered if it is none."""
     try:
         return fromstring(text.strip())
     except ParseError:
@@ -41,19 +41,19 @@ def plain_id(resource: Element) -> str:
 
 def placement(status: Element, gone: Collection[str] = ()) -> dict[str, list[str]]:
     """Return the nodes of each service that runs. A bundle counts as one primitive."""
-    found: dict[str, set[str]] = {}
+    nodes_by_service: dict[str, set[str]] = {}
     for top in status.iterfind("resources/*"):
         for resource in top.iter("resource"):
             name = plain_id(top if top.tag == "bundle" else resource)
             nodes = {node.get("name", "") for node in resource.iter("node")}.difference(gone)
             if nodes and not resource.get("resource_agent", "").startswith("stonith:"):
-                found.setdefault(name, set()).update(nodes)
+                nodes_by_service.setdefault(name, set()).update(nodes)
                 if resource.get("role") in PROMOTED_ROLES:
-                    found.setdefault(name + PROMOTED, set()).update(nodes)
-    return {name: sorted(nodes) for name, nodes in found.items()}
+                    nodes_by_service.setdefault(name + PROMOTED, set()).update(nodes)
+    return {name: sorted(nodes) for name, nodes in nodes_by_service.items()}
 
 
-def spoken(service: str) -> str:
+def service_in_words(service: str) -> str:
     """Return a service as a sentence names it."""
     name = service.removesuffix(PROMOTED)
     return name if name == service else f"the promoted role of {name}"

@@ -27,23 +27,27 @@ FORMS = ", ".join(f"{step} {form}" for step, (_, form) in STEPS.items())
 
 
 def is_step(step: str, *words: str) -> bool:
-    """Return whether the words have one of the `FORMS`."""
-    form = STEPS[step][1] if step in STEPS else ""
-    return bool(form) and 0 <= len(form.split()) - len(words) <= form.count("[")
+    """Return whether `step` with its `words` has one of the `FORMS`."""
+    if step not in STEPS:
+        return False
+    _, form = STEPS[step]
+    most = len(form.split())
+    least = most - form.count("[")
+    return least <= len(words) <= most
 
 
 def foresee(nodes: Members, step: str, *words: str) -> Aftermath:
-    """Return the forecast, from nodes that may have answered other questions already."""
+    """Return the forecast for `step` with its `words`, reusing the answers that `nodes` have."""
     if not is_step(step, *words):
         raise Unanswered(f"there is no such step; choose one of {FORMS}")
-    answer, form = STEPS[step]
+    forecast_step, form = STEPS[step]
     values = [*words]
     if "NODE" in form:
         place = form.split().index("NODE")
         values[place] = node = nodes.named(words[place])
         if node not in nodes.online and step != "back":
             raise Unanswered(f"{node} is offline")
-    return answer(nodes, *values)
+    return forecast_step(nodes, *values)
 
 
 def forecast(asker: Ask, step: str, *words: str) -> Aftermath:
@@ -56,13 +60,16 @@ def forecast(asker: Ask, step: str, *words: str) -> Aftermath:
 
 
 def why_not(asker: Ask, resource: str, candidates: Collection[str]) -> str:
-    """Return why the scheduler puts a service on none of these nodes, or "" if it does.
+    """Return why the scheduler puts `resource` on none of `candidates`, or "" if it does.
 
     Raises:
         Unanswered: says what is missing for an answer.
     """
     nodes, name = Members(asker), resource.removesuffix(PROMOTED)
-    services = [each + resource[len(name) :] for each in service_named(nodes, name)]
+    ending = PROMOTED if resource.endswith(PROMOTED) else ""
+    services = [primitive + ending for primitive in service_named(nodes, name)]
     result = Simulation(nodes, nodes.cib)
-    missing = (each for each in services if set(candidates).isdisjoint(result.runs.get(each, ())))
-    return next((Hindrances(result).why_not(each, candidates) for each in missing), "")
+    for service in services:
+        if set(candidates).isdisjoint(result.runs.get(service, ())):
+            return Hindrances(result).why_not(service, candidates)
+    return ""

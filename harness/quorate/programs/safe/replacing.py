@@ -18,26 +18,30 @@ def is_disk(nodes: Members, path: str, node: str) -> bool:
     return bool(nodes.run(f"blockdev --getsize64 {quote(path)} 2>/dev/null || true", node))
 
 
-def of_new_machine(nodes: Members, disk: str) -> Iterator[str]:
-    """Neither the CIB nor the data disk holds anything."""
+def signs_of_earlier_use(nodes: Members, disk: str) -> Iterator[str]:
+    """Yield why this machine is not new: its CIB has resources, or `disk` is not empty."""
     cib = "/var/lib/pacemaker/cib/cib.xml"
     if nodes.run(f"grep -ls '<primitive' {cib} || true", here()):
         yield f"{cib} has resources, so this is not a new machine"
     signatures = f"wipefs --no-act --noheadings --output TYPE -- {quote(disk)}"
     if not is_disk(nodes, disk, here()):
         yield f"{disk} is no block device"
-    elif found := nodes.run(signatures, here()).split():
-        yield f"{disk} is not empty: it has {', '.join(dict.fromkeys(found))}"
+    elif kinds := nodes.run(signatures, here()).split():
+        yield f"{disk} is not empty: it has {', '.join(dict.fromkeys(kinds))}"
     elif start := nodes.run(f"head -c 1M -- {quote(disk)} | tr -d '\\0' | head -c 8", here()):
-        yield f"{disk} is not empty: " + (
-            "it is a disk of SBD"  # wipefs does not know its header
-            if start == "SBD_SBD_"
-            else "its first MiB has data of an unknown kind; make sure that it is the right disk"
-        )
+        if start == "SBD_SBD_":  # wipefs does not know its header
+            what = "it is a disk of SBD"
+        else:
+            what = "its first MiB has data of an unknown kind; make sure that it is the right disk"
+        yield f"{disk} is not empty: {what}"
 
 
-def of_new_volumes(nodes: Members, group: str, peers: list[str]) -> Iterator[str]:
-    """`drbdadm create-md` gets only new logical volumes, and a peer knows the size of each."""
+def new_volume_problems(nodes: Members, group: str, peers: list[str]) -> Iterator[str]:
+    """Yield why this node's DRBD disks cannot be made anew in the volume `group`.
+
+    `drbdadm create-md` gets only new logical volumes, and one of `peers` must know the size of
+    each.
+    """
     hosts = {nodes.run("uname -n", peer) for peer in peers}
     for node in nodes.online:
         has_disks = any(replica.has_disk for replica in nodes.replicas(node).values())
@@ -60,8 +64,8 @@ def of_new_volumes(nodes: Members, group: str, peers: list[str]) -> Iterator[str
             yield f"no peer has {disk}, so its size is unknown"
 
 
-def of_new_daemons(nodes: Members) -> Iterator[str]:
-    """This machine has what SBD and the quorum device need, if the peer uses them."""
+def daemon_problems(nodes: Members) -> Iterator[str]:
+    """Yield what this machine lacks for SBD and the quorum device, if the peer uses them."""
     programs = ["corosync-qdevice"] if nodes.corosync_setting("quorum.device.model") else []
     if "sbd: inquisitor" in nodes.run(PROCESSES):
         programs.append("sbd")
@@ -78,11 +82,17 @@ def of_new_daemons(nodes: Members) -> Iterator[str]:
             yield f"the cluster uses {program}; install that package"
 
 
-def of_own_files(nodes: Members, peers: list[str]) -> Iterator[str]:
-    """The files to be copied tell their host only by its name, which the step rewrites."""
+def host_specific_settings(nodes: Members, peers: list[str]) -> Iterator[str]:
+    """Yield each setting of `peers` that is bound to its host, and so cannot be copied here.
+
+    The files may tell their host only by its name, which the step rewrites.
+    """
     numbers = r"cat /etc/lvm/*.conf 2>/dev/null | grep -E '^[^#]*\bhost_id\s*=\s*[1-9]' || true"
-    for peer in (peer for peer in peers if nodes.run(numbers, peer)):
-        yield f"LVM on {peer} has a host_id for sanlock; this step cannot choose one for a new node"
+    why = "this step cannot choose one for a new node"
     for peer in peers:
-        if (name := name_in_options(sbd_setting(nodes, "SBD_OPTS", peer))) not in ("", *nodes.ids):
+        if nodes.run(numbers, peer):
+            yield f"LVM on {peer} has a host_id for sanlock; {why}"
+    for peer in peers:
+        name = name_in_options(sbd_setting(nodes, "SBD_OPTS", peer))
+        if name not in ("", *nodes.ids):
             yield f"SBD on {peer} takes the name {name}; this step gives it only that of its node"

@@ -9,7 +9,7 @@ from xml.etree.ElementTree import Element, ParseError, tostring
 
 from quorate.programs.safe.layout import Layout
 from quorate.programs.safe.members import Members
-from quorate.programs.safe.outputs import PROMOTED, STATUS, parsed, placement
+from quorate.programs.safe.outputs import PROMOTED, STATUS, parse_xml, placement
 from quorate.programs.safe.shell import Unanswered
 from quorate.survival.cib_edits import set_value
 from quorate.survival.transitions import MOST_TRANSITIONS, transitions
@@ -27,13 +27,16 @@ class Simulation:
     def __init__(self, nodes: Members, cib: Element, gone: Collection[str] = ()) -> None:
         self.cib = deepcopy(cib)
         try:
-            self._transitions = [*transitions(self.cib, partial(_schedule, nodes))]
-            status = _on_copy(nodes, self.cib, f"CIB_file=cib {STATUS}")
+            self._transitions = [*transitions(self.cib, partial(_run_scheduler, nodes))]
+            status = _run_on_cib_copy(nodes, self.cib, f"CIB_file=cib {STATUS}")
         except ParseError:
             raise Unanswered("Pacemaker's scheduler (crm_simulate) prints no result") from None
         except Unanswered as error:
             raise Unanswered(f"Pacemaker's scheduler (crm_simulate) has failed: {error}") from None
-        self.scores, self.status = self._transitions[-1].report.decode(), parsed(status, "crm_mon")
+        self.scores, self.status = (
+            self._transitions[-1].report.decode(),
+            parse_xml(status, "crm_mon"),
+        )
         self.runs, self.layout = placement(self.status, gone), Layout(self.cib)
         if restless := self.interrupted(MOST_TRANSITIONS - 1):
             raise Unanswered(f"Pacemaker's scheduler finds no lasting place for {min(restless)}")
@@ -41,8 +44,8 @@ class Simulation:
     def actions(self, first: int = 0) -> Iterator[tuple[str, str, str]]:
         """Yield the operation, the primitive and the node of each action from `first` on."""
         for transition in self._transitions[first:]:
-            own = (one for one in transition.actions if one.resource)
-            yield from ((one.operation, one.resource, one.node) for one in own)
+            of_resources = (action for action in transition.actions if action.resource)
+            yield from ((action.operation, action.resource, action.node) for action in of_resources)
 
     def interrupted(self, first: int = 0) -> set[str]:
         """Return the primitives that are stopped or migrated on the way."""
@@ -51,19 +54,25 @@ class Simulation:
     def halts(self) -> set[tuple[str, str]]:
         """Return each service that ends on a node, with that node. A live migration ends none."""
         actions = {*self.actions()}
-        return {
-            (name + PROMOTED * (op == "demote"), node)
-            for op, name, node in actions
-            if op in ("stop", "demote") and ("migrate_to", name, node) not in actions
-        }
+        halts = set()
+        for operation, name, node in actions:
+            if ("migrate_to", name, node) in actions:
+                continue
+            if operation == "stop":
+                halts.add((name, node))
+            elif operation == "demote":
+                halts.add((name + PROMOTED, node))
+        return halts
 
 
-def _schedule(nodes: Members, cib: Element) -> tuple[bytes, bytes]:
-    scores, _, graph = _on_copy(nodes, cib, SCHEDULE).partition(BETWEEN)
+def _run_scheduler(nodes: Members, cib: Element) -> tuple[bytes, bytes]:
+    """Run crm_simulate once on `cib`, and return its scores and its transition graph."""
+    scores, _, graph = _run_on_cib_copy(nodes, cib, SCHEDULE).partition(BETWEEN)
     return scores.encode(), graph.strip().encode()
 
 
-def _on_copy(nodes: Members, cib: Element, command: str) -> str:
+def _run_on_cib_copy(nodes: Members, cib: Element, command: str) -> str:
+    """Run `command` on a member, in a temporary folder that has `cib` in the file "cib"."""
     return nodes.run(ON_COPY + command, stdin=tostring(cib, encoding="unicode"))
 
 

@@ -21,7 +21,7 @@ def ask(command: str, node: str = "", stdin: str = "") -> str:
     words = [*SSH, node, command] if node and not is_here(node) else ["sh", "-c", command]
     where = node or "this node"
     try:
-        done = subprocess.run(
+        result = subprocess.run(
             words,
             input=stdin,
             capture_output=True,
@@ -32,10 +32,10 @@ def ask(command: str, node: str = "", stdin: str = "") -> str:
         )
     except (OSError, subprocess.TimeoutExpired):
         raise Unanswered(f"{where} does not answer") from None
-    if done.returncode:
-        errors = done.stderr.strip().splitlines() or ["does Pacemaker run?"]
+    if result.returncode:
+        errors = result.stderr.strip().splitlines() or ["does Pacemaker run?"]
         raise Unanswered(f"{where} gives no status: {errors[-1].strip()}")
-    return done.stdout
+    return result.stdout
 
 
 def short(host: str) -> str:
@@ -49,5 +49,5 @@ def here() -> str:
 
 
 def is_here(node: str) -> bool:
-    """Return whether that is the name of this machine."""
+    """Return whether `node` names this machine, with or without a domain."""
     return short(node) == short(here())

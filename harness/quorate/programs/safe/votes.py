@@ -12,7 +12,7 @@ from quorate.survival.votes import Votes
 
 
 def running_votes(nodes: Members) -> Votes:
-    """Return what the member counts."""
+    """Return Corosync's votes, as the member that answers for the cluster counts them."""
     tally = tally_in(nodes.run(OF_NODE))
     if not (tally and tally.members):
         raise Unanswered("Corosync reports no votes")
@@ -20,7 +20,7 @@ def running_votes(nodes: Members) -> Votes:
 
 
 def lack_of_quorum(nodes: Members, gone: Collection[str], step: str) -> str:
-    """Return why the others would have no quorum, or "" if they would have it."""
+    """Return why the others would lack quorum after `gone` leave by `step`; "" if they keep it."""
     votes = running_votes(nodes)
     server = _qnetd_among(nodes, gone, step) if votes.device else ""
     return votes.lack_without([nodes.ids.get(node, "") for node in gone], step, server)
