@@ -22,11 +22,14 @@ OVERDUE = 0.25
 
 
 class Beat:
-    """Its lines come from a thread, because a single command may take minutes."""
+    """A plugin that prints a line of progress each minute.
+
+    Its lines come from a thread, because a single command may take minutes.
+    """
 
     def __init__(self) -> None:
         self._items: list[pytest.Item] = []
-        """Those of the session; a test that runs again is added. A worker does not know its own."""
+        """The session's tests, with each rerun. Empty in a worker, which does not know its own."""
         self._number = 0
         self._began_s = 0.0
         self._expected_s: dict[str, float] = {}
@@ -38,43 +41,53 @@ class Beat:
 
     @pytest.hookimpl(wrapper=True)
     def pytest_runtestloop(self, session: pytest.Session) -> Generator[None, object, object]:
-        """Print the lines while tests run."""
+        """Run the thread that prints the progress for as long as the tests run."""
         self._items = [] if hasattr(session.config, "workerinput") else session.items
-        ended, before, reporter.has_beat = threading.Event(), reporter.has_beat, True
-        threading.Thread(target=self._beat, args=(ended,), name="progress", daemon=True).start()
+        ended = threading.Event()
+        had_beat = reporter.has_beat
+        reporter.has_beat = True
+        threading.Thread(
+            target=self._print_until, args=(ended,), name="progress", daemon=True
+        ).start()
         try:
             return (yield)
         finally:
             ended.set()
-            reporter.has_beat = before
+            reporter.has_beat = had_beat
 
     def pytest_runtest_logstart(self) -> None:
-        """Count a test."""
+        """Count the test that begins, and note how long the one before it took."""
         if self._expected_s:
             self._taken_s.append(time.monotonic() - self._began_s)
         self._number += 1
         self._began_s, self._phase = time.monotonic(), "preparing the cluster"
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        """Note what follows this part of a test."""
+        """Note the phase that follows the part of a test that `report` is about."""
         self._phase = "running the test" if report.when == "setup" else "cleaning up"
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_fixture_setup(self, request: pytest.FixtureRequest) -> None:
-        """Estimate when the lab has its clock rate, and before an observer can be held up."""
+        """Estimate each test's duration when the fixture `cluster` is first set up.
+
+        By then the lab has its clock rate, and no observer can be held up yet.
+        """
         is_first = request.fixturename == "cluster" and not self._expected_s
         if is_first and not settings(request.config).inventory:
-            asked = request_of(request.config)
-            self._expected_s = dict(asked.seconds) or _expected_s(request.config, self._items)
-            self._later_s = asked.later_s
+            run_request = request_of(request.config)
+            self._expected_s = dict(run_request.seconds) or _expected_s(request.config, self._items)
+            self._later_s = run_request.later_s
             self._began_s = time.monotonic()
 
     def line(self) -> str:
-        """Return the line for this moment."""
+        """Return the line of progress, as "test 2 of 9, about 12 min left: cleaning up"."""
         total = f" of {len(self._items)}" if self._number <= len(self._items) else ""
-        return f"test {self._number}{total}{self._left()}: {reporter.doing or self._phase}"
+        return (
+            f"test {self._number}{total}{self._time_left_text()}: {reporter.doing or self._phase}"
+        )
 
-    def _left(self) -> str:
+    def _time_left_text(self) -> str:
+        """Return ", about ... left", or "" while there is no estimate."""
         if not (self._expected_s and self._number <= len(self._items)):
             return ""
         expected_s = [self._expected_s.get(item.nodeid, 0.0) for item in self._items]
@@ -82,7 +95,8 @@ class Beat:
         tests_s = left_s(expected_s[self._number - len(taken_s) :], taken_s)
         return f", about {minutes(tests_s + self._later_s)} left"
 
-    def _beat(self, ended: threading.Event) -> None:
+    def _print_until(self, ended: threading.Event) -> None:
+        """Print a line of progress in each period, until `ended` is set."""
         while not ended.wait(progress.BEAT_S):
             with suppress(OSError, ValueError):  # the run has just closed its terminal
                 reporter.say(self.line())
@@ -94,26 +108,27 @@ def left_s(expected_s: list[float], taken_s: list[float]) -> float:
     `taken_s` has the seconds of the first tests of `expected_s`, and last of the one that runs.
     """
     *ended_s, running_s = taken_s
-    own_s, *later_s = expected_s[len(ended_s) :]
+    current_s, *later_s = expected_s[len(ended_s) :]
     pace = (sum(ended_s) + TRUST_S) / (sum(expected_s[: len(ended_s)]) + TRUST_S)
-    return max(pace * own_s - running_s, OVERDUE * running_s) + pace * sum(later_s)
+    return max(pace * current_s - running_s, OVERDUE * running_s) + pace * sum(later_s)
 
 
 def _expected_s(config: pytest.Config, items: list[pytest.Item]) -> dict[str, float]:
     """Return the real seconds of each test, as the gate estimates them."""
     options, plan = settings(config), sides(config).changed
-    estimate, topology = (
-        Estimate(plan, options.state, options.accel, home(config) / "reports"),
-        plan.topology,
-    )
+    estimate = Estimate(plan, options.state, options.accel, home(config) / "reports")
+    topology = plan.topology
 
     def seconds(item: pytest.Item) -> float:
-        needs = (one for mark in item.iter_markers("needs") for one in mark.args)
-        if not all(one in FEATURES and has(topology, one) for one in needs):
+        """Return the expected seconds of `item`; 0 if it is skipped for lack of a feature."""
+        features = (feature for mark in item.iter_markers("needs") for feature in mark.args)
+        if not all(feature in FEATURES and has(topology, feature) for feature in features):
             return 0.0
-        marks = [mark.name for mark in item.iter_markers()] + ["returns"] * options.returns
+        marks = [mark.name for mark in item.iter_markers()]
+        if options.returns:
+            marks.append("returns")
         has_fault = "cluster" in getattr(item, "fixturenames", ())
-        topics = [one for mark in item.iter_markers("concerns") for one in mark.args]
+        topics = [topic for mark in item.iter_markers("concerns") for topic in mark.args]
         return estimate.test_s(item.nodeid, marks, topics, has_fault=has_fault)
 
     return {item.nodeid: seconds(item) for item in items}

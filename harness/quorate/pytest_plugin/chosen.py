@@ -14,12 +14,17 @@ from quorate.runs.test_file import folder_name
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Keep the chosen tests, in their order."""
-    if chosen := request_of(config).chosen:
-        places = {folder_name(test): place for place, test in enumerate(chosen)}
-        names = ((item, name(item.nodeid)) for item in items for name in (plain_name, folder_name))
-        own = {item: places[name] for item, name in names if name in places}
-        others = [item for item in items if item not in own]
-        items[:] = sorted(own, key=own.__getitem__)
-        config.hook.pytest_deselected(items=others)
-        config.stash[LEFT_OUT] = [one for one in config.stash.get(LEFT_OUT, []) if is_usual(one)]
+    """Keep only the `items` that the gate has chosen, in the gate's order."""
+    chosen = request_of(config).chosen
+    if not chosen:
+        return
+    position_by_name = {folder_name(test): position for position, test in enumerate(chosen)}
+    positions = {}
+    for item in items:
+        for name in (plain_name(item.nodeid), folder_name(item.nodeid)):
+            if name in position_by_name:
+                positions[item] = position_by_name[name]
+    others = [item for item in items if item not in positions]
+    items[:] = sorted(positions, key=lambda item: positions[item])
+    config.hook.pytest_deselected(items=others)
+    config.stash[LEFT_OUT] = [item for item in config.stash.get(LEFT_OUT, []) if is_usual(item)]

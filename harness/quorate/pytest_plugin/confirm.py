@@ -19,10 +19,10 @@ def pytest_runtest_makereport(
     """Note that a failed test will run again, so that the lab stays up."""
     report = yield
     failed = call.when == "call" and report.failed and not is_lab_failure(report)
-    once = item.nodeid in request_of(item.config).once
+    runs_only_once = item.nodeid in request_of(item.config).once
     if CONFIRMS in item.stash:
         allure.dynamic.parameter("confirmation", item.stash[CONFIRMS])
-    elif failed and TRIAL in item.stash and settings(item.config).confirm and not once:
+    elif failed and TRIAL in item.stash and settings(item.config).confirm and not runs_only_once:
         item.stash[RUNS_AGAIN] = "failed"
     return report
 
@@ -48,7 +48,7 @@ def pytest_runtest_protocol(
 
 @pytest.hookimpl(specname="pytest_runtest_protocol", tryfirst=True)
 def pytest_run_unreported(item: pytest.Item, nextitem: pytest.Item | None) -> bool | None:
-    """Run a repeat without a report. Its verdict is in its folder."""
+    """Run a confirmation of `item` without a report to pytest. Its verdict is in its folder."""
     if CONFIRMS not in item.stash:
         return None
     runtestprotocol(item, log=False, nextitem=nextitem)

@@ -42,19 +42,22 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     """Read the cluster: its nodes, services and links are the parameters of the tests."""
     config = session.config
     try:
-        cluster = config.stash[CLUSTER] = _cluster(config)
+        cluster = config.stash[CLUSTER] = _read_cluster(config)
     except InputError as error:
         raise pytest.UsageError(f"{settings(config).inventory}: {error}") from None
     except LabError as error:
         pytest.exit(str(error), returncode=Exit.LAB)
     config.add_cleanup(cluster.shell.close)
     config.stash[PLAN] = cluster.plan
-    if (name := _given_name(config)) and name != cluster.topology.name:
-        own = cluster.topology.name or "without a cluster_name in corosync.conf"
-        raise pytest.UsageError(f"--cluster-name {name}: the inventory leads to the cluster {own}")
+    if (name := _given_cluster_name(config)) and name != cluster.topology.name:
+        actual_name = cluster.topology.name or "without a cluster_name in corosync.conf"
+        raise pytest.UsageError(
+            f"--cluster-name {name}: the inventory leads to the cluster {actual_name}"
+        )
 
 
-def _cluster(config: pytest.Config) -> ExistingCluster:
+def _read_cluster(config: pytest.Config) -> ExistingCluster:
+    """Load the inventory, log in to its nodes, and return the cluster that they report."""
     options, plan = settings(config), plan_of(config)
     assert options.inventory
     inventory = load_inventory(options.inventory)
@@ -68,11 +71,13 @@ def _cluster(config: pytest.Config) -> ExistingCluster:
         return ExistingCluster(plan, inventory, options.state.folder, accel)
 
 
-def _given_name(config: pytest.Config) -> str:
+def _given_cluster_name(config: pytest.Config) -> str:
+    """Return the value of --cluster-name, or ""."""
     return config.getoption(destination("cluster-name")) or ""
 
 
-def _is_dry(config: pytest.Config) -> bool:
+def _is_dry_run(config: pytest.Config) -> bool:
+    """Return whether --dry-run was given."""
     return bool(config.getoption(destination("dry-run")))
 
 
@@ -93,9 +98,10 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Leave out the moves for which a service has no node."""
 
     def is_spare(item: pytest.Item) -> bool:
-        given = item.callspec.params if hasattr(item, "callspec") else {}
-        nodes = getattr(given.get("guest"), "nodes", ())
-        return bool(given.get("nth_move", 1) >= max(2, len(nodes)))
+        """Return whether `item` is a further move of a guest that has no further node."""
+        parameters = item.callspec.params if hasattr(item, "callspec") else {}
+        nodes = getattr(parameters.get("guest"), "nodes", ())
+        return bool(parameters.get("nth_move", 1) >= max(2, len(nodes)))
 
     items[:] = [item for item in items if not is_spare(item)]
 
@@ -104,11 +110,13 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def pytest_runtest_makereport(
     item: pytest.Item, call: pytest.CallInfo[None]
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """In a run that injects faults, the first test that fails or is invalid is the last one."""
-    report, fixtures = (yield), getattr(item, "funcargs", None) or {}
+    """End a run with real faults at its first failure, and tell the guard of each pass."""
+    report = yield
+    fixtures = getattr(item, "funcargs", None) or {}
     # pytest turns the report of a limit or an accepted risk into an xfail only after this hook.
     is_tolerated = call.excinfo is not None and call.excinfo.errisinstance(pytest.xfail.Exception)
-    if report.failed and not is_tolerated and _given_name(item.config) and not _is_dry(item.config):
+    injects_faults = _given_cluster_name(item.config) and not _is_dry_run(item.config)
+    if report.failed and not is_tolerated and injects_faults:
         item.session.shouldfail = "the first failure ends the run on an existing cluster"
     # A tolerated test has broken its promise too: it needs the clean-up, and covers no node.
     if report.passed and call.when == "call" and "inject" in fixtures:
@@ -122,7 +130,7 @@ def pytest_runtest_makereport(
 
 @pytest.hookimpl(wrapper=True)
 def pytest_unconfigure(config: pytest.Config) -> Generator[None]:
-    """Give the page, and then the last lines, the state of the cluster and what was left out."""
+    """Report the cluster's final state and what was not tested, on the page and the terminal."""
     if (guard := config.stash.get(GUARD, None)) is None:
         return (yield)
     state, left_out = guard.state(), "; ".join(guard.coverage.left_out())
@@ -142,26 +150,30 @@ def own_cluster(pytestconfig: pytest.Config) -> ExistingCluster:
         pytest.exit(f"{settings(pytestconfig).inventory}: {first_of(wrong)}", Exit.USAGE)
     milestones.facts |= {"profile": cluster.accel, "clock_rate": f"{lab_time.lab_s(1):g}"}
     milestones.facts["existing"] = cluster.topology.name
-    pytestconfig.stash[GUARD] = _guard(cluster, pytestconfig)
+    pytestconfig.stash[GUARD] = _make_guard(cluster, pytestconfig)
     return cluster
 
 
-def _guard(target: ExistingCluster, config: pytest.Config) -> Guard:
+def _make_guard(target: ExistingCluster, config: pytest.Config) -> Guard:
     """Make the guard of the run, and say at once which allowed faults it will leave out."""
     folder = config.stash.get(RUN, None)
-    guard = Guard(target, name=_given_name(config), dry_run=_is_dry(config), folder=folder)
-    for name in (name for name in target.inventory.allow if name in target.lacks):
-        reporter.say(f"no {name}: {target.lacks[name]}")
+    guard = Guard(
+        target, name=_given_cluster_name(config), dry_run=_is_dry_run(config), folder=folder
+    )
+    for name in target.inventory.allow:
+        if name in target.lacks:
+            reporter.say(f"no {name}: {target.lacks[name]}")
     try:
         for error in guard.errors():
             reporter.say(f"no fault will be injected: {error}")
     except InputError as comment:  # one that switches a rule off
         pytest.exit(str(comment), Exit.USAGE)
-    for link in target.link_ids if "cut-link" in target.inventory.allow else ():
-        try:
-            guard.require_harmless(cut(target, target.topology.data_nodes[0], link))
-        except Invalid as refusal:
-            reporter.say(str(refusal))
+    if "cut-link" in target.inventory.allow:
+        for link in target.link_ids:
+            try:
+                guard.require_harmless(cut(target, target.topology.data_nodes[0], link))
+            except Invalid as refusal:
+                reporter.say(str(refusal))
     return guard
 
 
@@ -174,7 +186,7 @@ def fault_guard(living_cluster: Target, request: pytest.FixtureRequest) -> Itera
         raise Unsupported("the test is for the lab; suites/smoke is for an existing cluster")
     guard = config.stash[GUARD]
     guard.require_allowed(*mark.args)
-    if not _is_dry(config):
+    if not _is_dry_run(config):
         guard.require_confirmed()
     guard.require_sound()
     yield guard
@@ -190,17 +202,20 @@ def allowed_fault(
 ) -> Allowable:
     """The fault that the test's mark names, aimed at the guest. A dry run prints it, and ends."""
     [name] = request.node.get_closest_marker(MARK).args
-    given = request.node.callspec.params
+    parameters = request.node.callspec.params
 
     def aim() -> Allowable:
+        """Return the marked fault, aimed at the node on which the guest runs now."""
         if name == Fence.ALLOWED_AS:
-            return Fence(given["node"])
+            return Fence(parameters["node"])
         unvisited = fault_guard.coverage.unvisited(guest)
-        return fault_aimed_at(name, own_cluster, guest, given.get("link", 0), unvisited)
+        return fault_aimed_at(name, own_cluster, guest, parameters.get("link", 0), unvisited)
 
-    fault_guard.require_harmless(fault := aim())
-    for line in fault_guard.describe(fault) if _is_dry(request.config) else ():
-        reporter.say(line)
+    fault = aim()
+    fault_guard.require_harmless(fault)
+    if _is_dry_run(request.config):
+        for line in fault_guard.describe(fault):
+            reporter.say(line)
     fault_guard.require_ready(fault)
     fault_guard.require_confirmed()
     if proofs := fault_guard.unproved(fault):
@@ -226,7 +241,7 @@ def cluster(restored: ExistingCluster, timeline: Timeline) -> Cluster:
 
 @pytest.fixture
 def quorate_observers() -> Observers:
-    """Those that work through SSH alone."""
+    """The observers that work through SSH alone."""
     return observers_of
 
 
@@ -242,9 +257,9 @@ def inject(cluster: Cluster, trial: Trial, fault_guard: Guard) -> Iterator[Injec
 @pytest.fixture
 def objectives(restored: ExistingCluster, pytestconfig: pytest.Config) -> limits.Objectives:
     """The limits from the cluster's timers, with `--objectives` over them. The run keeps them."""
-    file, own = pytestconfig.stash[RUN] / "objectives.yml", settings(pytestconfig).objectives
+    file, users_file = pytestconfig.stash[RUN] / "objectives.yml", settings(pytestconfig).objectives
     restart_s = restored.inventory.restart_s if restored.accel is Acceleration.KVM else None
-    found = limits.in_force(own, restored.topology.timers, restart_s)
-    YAML(typ="safe", pure=True).dump(found, file)
+    limits_in_force = limits.in_force(users_file, restored.topology.timers, restart_s)
+    YAML(typ="safe", pure=True).dump(limits_in_force, file)
     loaded, timers = limits.load(file), restored.topology.timers
     return limits.with_seen_restarts(loaded, timers, restart_s) if restart_s and timers else loaded

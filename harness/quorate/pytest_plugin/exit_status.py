@@ -20,25 +20,25 @@ def pytest_sessionfinish(session: pytest.Session, exitstatus: int) -> None:
         session.exitstatus = Exit.INVALID
     if exitstatus not in {Exit.FAILED, Exit.LAB} or terminal is None:
         return
-    left = _name_tests_left(session, terminal)
+    has_unrun_tests = _name_tests_left(session, terminal)
     failures = [*terminal.stats.get("failed", []), *terminal.stats.get("error", [])]
     if not all(map(is_lab_failure, failures)):
         session.exitstatus = Exit.FAILED
     elif failures and exitstatus == Exit.FAILED:
         session.exitstatus = Exit.INVALID if all(map(is_invalid, failures)) else Exit.LAB
     elif _out_of_time(session) and exitstatus == Exit.FAILED:
-        session.exitstatus = Exit.OUT_OF_TIME if left else Exit.OK
+        session.exitstatus = Exit.OUT_OF_TIME if has_unrun_tests else Exit.OK
 
 
 def _has_only_skipped(session: pytest.Session, terminal: pytest.TerminalReporter) -> bool:
-    """Return whether a run for a cluster has no result. A part of a larger run may have none."""
+    """Return whether a whole run for a cluster has skipped each test.
+
+    A shard, or another part of a larger run, may rightly have no result.
+    """
     option = session.config.getoption
     is_part = option(destination("shard"), None) or option("quorate_name_run", None)
-    kinds = {kind for kind, found in terminal.stats.items() if found} - {
-        "",
-        "deselected",
-        "warnings",
-    }
+    kinds = {kind for kind, reports in terminal.stats.items() if reports}
+    kinds -= {"", "deselected", "warnings"}
     return RUN in session.config.stash and kinds == {"skipped"} and not is_part
 
 
@@ -52,7 +52,8 @@ def _name_tests_left(session: pytest.Session, terminal: pytest.TerminalReporter)
     if not _out_of_time(session):
         return False
     ran = tests_ended(terminal)
-    left = [name for name in dict.fromkeys(i.nodeid for i in session.items) if name not in ran]
+    test_ids = dict.fromkeys(item.nodeid for item in session.items)
+    left = [name for name in test_ids if name not in ran]
     terminal.ensure_newline()
     for name in left:
         terminal.write_line(f"NOT RUN {name}: the run's time was over")

@@ -26,13 +26,13 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
     nodes = plan_of(metafunc.config).topology.nodes
     named = getattr(metafunc.module, "testinfra_hosts", nodes)
-    names = [*dict.fromkeys(one if one in nodes else _short_name(one) for one in named)]
+    names = [*dict.fromkeys(spec if spec in nodes else _short_name(spec) for spec in named)]
     if nodes.keys() >= {*names}:
         metafunc.parametrize(CHOSEN, names, indirect=True, scope="module")
     else:
-        how = {name: metafunc.config.getoption(name, None) for name in OPTIONS}
-        hosts = testinfra.get_hosts(named, **how)
-        ids = [one.backend.get_pytest_id() for one in hosts]
+        connection_options = {name: metafunc.config.getoption(name, None) for name in OPTIONS}
+        hosts = testinfra.get_hosts(named, **connection_options)
+        ids = [other_host.backend.get_pytest_id() for other_host in hosts]
         metafunc.parametrize(CHOSEN, hosts, ids=ids, scope="module")
 
 

@@ -38,5 +38,6 @@ def _is_case(item: pytest.Item, function_id: str, parameters: dict[str, Any]) ->
 
 
 def _parameters_of(item: pytest.Item) -> dict[str, Any]:
+    """Return the parameters of the test `item` by their names."""
     callspec = getattr(item, "callspec", None)
     return dict(callspec.params) if callspec else {}

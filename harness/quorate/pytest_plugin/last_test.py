@@ -16,11 +16,11 @@ def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> 
         return None
     runner = item.config.pluginmanager.get_plugin("runner")
     assert runner, "pytest always has it"
-    return bool(runner.pytest_runtest_protocol(item, _Next(item)))
+    return bool(runner.pytest_runtest_protocol(item, _PossibleRerun(item)))
 
 
-class _Next:
-    """What follows the last test: the same one, or nothing."""
+class _PossibleRerun:
+    """Stands in for the test after the last one: the same test again, or nothing."""
 
     def __init__(self, item: pytest.Item) -> None:
         self._item = item

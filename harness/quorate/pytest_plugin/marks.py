@@ -12,12 +12,13 @@ OPERATORS = {"and", "or", "not"}
 
 
 def misspelt(config: pytest.Config, items: Sequence[pytest.Item]) -> Iterator[str]:
-    """Yield a hint for each unknown mark of `-m` that is nearly a known one.
+    """Yield a hint for each unknown mark after `-m` that resembles a registered or used one.
 
     One that resembles none may be that of other tests.
     """
     registered = (re.split(r"[:(]", line)[0].strip() for line in config.getini("markers"))
-    known = {*registered, *(mark.name for item in items for mark in item.iter_markers())}
+    used = (mark.name for item in items for mark in item.iter_markers())
+    known = {*registered, *used}
     for word in WORD.findall(ARGUMENTS.sub("", config.option.markexpr)):
         if word not in known | OPERATORS:
             for meant in get_close_matches(word.lower(), known, n=1, cutoff=0.8):

@@ -28,51 +28,53 @@ NOTE = pytest.StashKey[str]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """Let a command name the file of its request."""
+    """Add the hidden option with which a gate or a night names the file of its request."""
     parser.addoption("--quorate-request", dest=KEY, help=argparse.SUPPRESS)
 
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
-    """Pass the request on to a worker."""
+    """Pass the request of the gate or the night on to the xdist worker `node`."""
     node.workerinput[KEY] = asdict(request_of(node.config))
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """Put the shipped suites in the place of their names."""
+    """Replace suite names among pytest's arguments by the places of the shipped suites."""
     config = session.config
     config.stash[USED] = True
     if config.option.pyargs:
         return
     is_named = config.args_source is pytest.Config.ArgsSource.ARGS
-    tests = _named(config) if is_named else _unnamed(config)
-    config.args = [place for test in tests for place in _places(config, test)]
+    tests = _tests_named(config) if is_named else _default_tests(config)
+    config.args = [place for test in tests for place in _collection_arguments(config, test)]
     if any(place.startswith("quorate.suites") for place in config.args):
         config.option.pyargs = True
         if not config.option.markexpr and not has_option(config.invocation_params.args, "-m"):
             config.option.markexpr = "not slow"
 
 
-def _named(config: pytest.Config) -> list[str]:
+def _tests_named(config: pytest.Config) -> list[str]:
     """Return the named tests. As in 0.3.0, `night FILE` adds a user's file to all suites."""
     names = (test.partition("::")[0] for test in config.args)
     paths = {name: config.invocation_params.dir / name for name in names}
-    only_own = all(_is_users(path, name) and not shipped_name(path) for name, path in paths.items())
-    if only_own and request_of(config).beside_suites:
+    only_users_files = all(
+        _means_users_path(path, name) and not shipped_name(path) for name, path in paths.items()
+    )
+    if only_users_files and request_of(config).beside_suites:
         config.stash[NOTE] = "all suites run too; to run only your tests, name them with --tests"
         return [*config.args, *(str(SUITES.resolve() / suite) for suite in shipped_suites())]
     return config.args
 
 
-def _unnamed(config: pytest.Config) -> list[str]:
+def _default_tests(config: pytest.Config) -> list[str]:
     """Return the tests of a command that names none."""
     is_all = any(map(config.pluginmanager.has_plugin, (NIGHT, CHOSEN)))
     here, root = config.invocation_params.dir, config.rootpath
     has_tests = any(any(here.glob(files)) for files in ("test*.py", "*_test.py", "test*/**/*.py"))
     if config.inipath and here != root and (is_all or not has_tests):
-        found = (path for pattern in config.getini("testpaths") for path in root.glob(pattern))
-        tests = [*map(str, sorted(found) or [root])]
+        test_paths = (path for pattern in config.getini("testpaths") for path in root.glob(pattern))
+        tests = [*map(str, sorted(test_paths) or [root])]
     else:
         tests = config.args if config.inipath or has_tests else []
     if root == CHECKOUT:
@@ -86,31 +88,39 @@ def _unnamed(config: pytest.Config) -> list[str]:
     return tests
 
 
-def _places(config: pytest.Config, test: str) -> Iterator[str]:
+def _collection_arguments(config: pytest.Config, test: str) -> Iterator[str]:
     """Yield what pytest must collect for a file, a folder, a suite, or a test in one of them."""
     name, colons, function = test.partition("::")
     path, suites = config.invocation_params.dir / name, shipped_suites()
     in_checkout = config.rootpath == CHECKOUT
-    if _is_users(path, name) and (in_checkout or not shipped_name(path)):
+    if _means_users_path(path, name) and (in_checkout or not shipped_name(path)):
         yield f"{path}{colons}{function}"
         return
     parts = Path(shipped_name(path) or name).parts
-    parts = parts[1:] if parts[:1] == (ALL,) else parts
+    if parts[:1] == (ALL,):
+        parts = parts[1:]
     if parts and not (parts[0] in suites and os.path.lexists(SUITES.joinpath(*parts))):
         raise pytest.UsageError(f"{name}: not found; name a file, or one of {', '.join(suites)}")
-    for below in [Path(*parts)] if parts else map(Path, suites):
-        module = ".".join(("quorate.suites", *below.with_suffix("").parts))
-        yield f"{CHECKOUT / ALL / below if in_checkout else module}{colons}{function}"
+    relative_paths = [Path(*parts)] if parts else [Path(suite) for suite in suites]
+    for relative in relative_paths:
+        if in_checkout:
+            yield f"{CHECKOUT / ALL / relative}{colons}{function}"
+        else:
+            module = ".".join(("quorate.suites", *relative.with_suffix("").parts))
+            yield f"{module}{colons}{function}"
 
 
-def _is_users(path: Path, name: str) -> bool:
-    """Return whether a name means this path. A folder `storage` without tests hides no suite."""
+def _means_users_path(path: Path, name: str) -> bool:
+    """Return whether `name` means the user's `path`, and not a shipped suite.
+
+    A folder `storage` without tests hides no suite.
+    """
     return any(path.rglob("*.py")) if name in shipped_suites() else os.path.lexists(path)
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Keep to the project's tests, if `-m` or `-k` has left any."""
+    """Drop Quorate's shipped tests if `-m` or `-k` has selected any of the project's own."""
     shipped = [item for item in items if shipped_name(item.path)]
     if config.stash.get(OWN_FIRST, False) and 0 < len(shipped) < len(items):
         items[:] = [item for item in items if not shipped_name(item.path)]
@@ -119,5 +129,5 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def pytest_report_collectionfinish(config: pytest.Config) -> list[str]:
-    """Say which tests fit, and were left out."""
+    """Return the note on which tests were added or left out, if there is one."""
     return [config.stash[NOTE]] if NOTE in config.stash else []

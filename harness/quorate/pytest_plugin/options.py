@@ -156,7 +156,7 @@ OF_THE_NIGHT = {
 
 
 def destination(name: str) -> str:
-    """Return the name under which pytest stores an option's value."""
+    """Return the attribute under which pytest stores the option `name`, as `quorate_lab_dir`."""
     return f"quorate_{name.replace('-', '_')}"
 
 
@@ -167,12 +167,12 @@ def any_given(config: pytest.Config) -> bool:
 
 
 def add_options(parser: pytest.Parser) -> None:
-    """Add each option with its whole name."""
+    """Add each option with its long name, as `--quorate-plan`, and the night's ini keys."""
     title = (
         "the lab and its cluster (where no other plugin has the name, --lab means --quorate-lab)"
     )
     group = parser.getgroup("quorate", title)
-    for name, how in OPTIONS.items():
-        group.addoption(f"--quorate-{name}", dest=destination(name), default=None, **how)
+    for name, arguments in OPTIONS.items():
+        group.addoption(f"--quorate-{name}", dest=destination(name), default=None, **arguments)
     for key, meaning in OF_THE_NIGHT.items():
         parser.addini(key, meaning)

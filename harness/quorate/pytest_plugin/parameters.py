@@ -16,13 +16,15 @@ def parametrize(test: pytest.Metafunc, ours: set[str]) -> None:
     `ours` are the fixtures that the test gets from Quorate.
     """
     plan = plan_of(test.config)
-    for name in ("guest", "node"):
-        if name in ours:
-            parts = plan.guests if name == "guest" else plan.topology.nodes
-            is_marked = name == "guest" and test.definition.get_closest_marker("one_guest")
-            first = is_marked and not test.config.pluginmanager.has_plugin(CHOSEN)
-            names = list(parts)[:1] if first else list(parts)
-            test.parametrize(name, [parts[name] for name in names], ids=names, indirect=True)
+    if "guest" in ours:
+        names = list(plan.guests)
+        is_marked = test.definition.get_closest_marker("one_guest")
+        if is_marked and not test.config.pluginmanager.has_plugin(CHOSEN):
+            names = names[:1]
+        test.parametrize("guest", [plan.guests[name] for name in names], ids=names, indirect=True)
+    if "node" in ours:
+        nodes = plan.topology.nodes
+        test.parametrize("node", list(nodes.values()), ids=list(nodes), indirect=True)
     if REPEATS not in test.config.stash:  # the settings read files
         test.config.stash[REPEATS] = settings(test.config).repeat
     repeats = test.config.stash[REPEATS]
@@ -38,15 +40,17 @@ def guest_of(item: pytest.Item) -> GuestPlan | None:
 
 
 def is_usual(item: pytest.Item) -> bool:
-    """Return False for a test that exists only for a gate: `one_guest`, but another guest."""
+    """Return False if only a gate runs `item`: it has the mark `one_guest`, but another guest."""
     guest, first = guest_of(item), next(iter(plan_of(item.config).guests))
     return not (guest and guest.name != first and item.get_closest_marker("one_guest"))
 
 
 def for_other_clusters(config: pytest.Config, items: set[pytest.Item]) -> set[pytest.Item]:
-    """Return the tests that cannot run on this run's cluster."""
+    """Return the `items` that cannot run on this run's kind of cluster, lab or existing."""
     if not settings(config).inventory:
-        lacks = {"allowed_fault", *([] if request_of(config).fixes else ["written_steps"])}
+        lacks = {"allowed_fault"}
+        if not request_of(config).fixes:
+            lacks.add("written_steps")
         return {item for item in items if lacks.intersection(getattr(item, "fixturenames", ()))}
     marks = ("lab_only", "as_planned")
     return {item for item in items if any(map(item.get_closest_marker, marks))}

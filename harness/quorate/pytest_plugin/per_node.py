@@ -32,7 +32,8 @@ NEIGHBOURS = pytest.StashKey[list[str]]()
 """The other guests that ran on the node of a test's guest."""
 
 
-def _key(item: pytest.Item, guest: str) -> Key:
+def _result_key(item: pytest.Item, guest: str) -> Key:
+    """Return the key under which the result of `item` is kept for `guest`."""
     params = getattr(getattr(item, "callspec", None), "params", {})
     others = {name: value for name, value in params.items() if name != "guest"}
     return f"{item.nodeid.partition('[')[0]} {others!r}", guest
@@ -40,10 +41,10 @@ def _key(item: pytest.Item, guest: str) -> Key:
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_runtest_setup(item: pytest.Item) -> Generator[None]:
-    """Set up no fixture for a test that has its result."""
+    """Set up no fixture for `item` if a test for another guest of its node has judged it."""
     guest, results = guest_of(item), item.config.stash.get(RESULTS, {})
-    if guest and isinstance(item, pytest.Function) and _key(item, guest.name) in results:
-        item.stash[SERVED] = served = results[_key(item, guest.name)]
+    if guest and isinstance(item, pytest.Function) and _result_key(item, guest.name) in results:
+        item.stash[SERVED] = served = results[_result_key(item, guest.name)]
         item.user_properties.append(("judged_in", served.name))
         item.fixturenames = []
         if RUN in item.config.stash:
@@ -53,7 +54,7 @@ def pytest_runtest_setup(item: pytest.Item) -> Generator[None]:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_pyfunc_call(pyfuncitem: pytest.Function) -> bool | None:
-    """Give a test the result of the one that has served it. Else note where the guests run."""
+    """Give a test the result of the test that has judged its guest, or else note its neighbours."""
     if served := pyfuncitem.stash.get(SERVED, None):
         if served.has_failed:
             pytest.fail(f"the same fault failed in {served.name}", pytrace=False)
@@ -63,7 +64,9 @@ def pytest_pyfunc_call(pyfuncitem: pytest.Function) -> bool | None:
     guest, cluster = guest_of(pyfuncitem), pyfuncitem.funcargs.get("cluster")
     if guest and pyfuncitem.get_closest_marker("per_node") and isinstance(cluster, Cluster):
         hosts, others = cluster.last_seen.running, cluster.topology.guests.keys() - {guest.name}
-        pyfuncitem.stash[NEIGHBOURS] = [one for one in others if hosts(one) == hosts(guest.name)]
+        pyfuncitem.stash[NEIGHBOURS] = [
+            other for other in others if hosts(other) == hosts(guest.name)
+        ]
     return None
 
 
@@ -71,11 +74,12 @@ def pytest_pyfunc_call(pyfuncitem: pytest.Function) -> bool | None:
 def pytest_runtest_makereport(
     item: pytest.Item, call: pytest.CallInfo[None]
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """Keep the result for the neighbours. An invalid test serves nobody."""
+    """Keep the result of `item` for the other guests of its node, unless the test is invalid."""
     report = yield
     tolerance = getattr(report, "wasxfail", "")
     if call.when == "call" and TRIAL in item.stash and (tolerance or not report.skipped):
         results = item.config.stash.setdefault(RESULTS, {})
-        for guest in () if is_lab_failure(report) else item.stash.get(NEIGHBOURS, []):
-            results[_key(item, guest)] = Served(item.name, report.failed, tolerance)
+        if not is_lab_failure(report):
+            for guest in item.stash.get(NEIGHBOURS, []):
+                results[_result_key(item, guest)] = Served(item.name, report.failed, tolerance)
     return report

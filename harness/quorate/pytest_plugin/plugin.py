@@ -82,7 +82,7 @@ def pytest_configure(config: pytest.Config) -> None:
         config.pluginmanager.import_plugin("quorate.pytest_plugin.hosts")
     if any_given(config) or config.rootpath == CHECKOUT:
         is_first = "quorate.pytest_plugin.settings" not in sys.modules
-        with _importing() if is_first and gc.isenabled() else nullcontext():
+        with _without_garbage_collection() if is_first and gc.isenabled() else nullcontext():
             from quorate.pytest_plugin.settings import check
 
             config.stash[USED] = True
@@ -99,8 +99,11 @@ def _check_junit_file(config: pytest.Config) -> None:
 
 
 @contextmanager
-def _importing() -> Iterator[None]:
-    """Imports leave no garbage. pytest would search them for it meanwhile, and again at its end."""
+def _without_garbage_collection() -> Iterator[None]:
+    """Pause the garbage collector during the body's imports, and exempt what they have made.
+
+    Imports leave no garbage. pytest would search them for it meanwhile, and again at its end.
+    """
     gc.disable()
     try:
         yield
@@ -114,14 +117,15 @@ def _add_workers(config: pytest.Config) -> None:
     from quorate.pytest_plugin.workers import ORDERS, Controller, Worker, has_ssh_workers
 
     register = config.pluginmanager.register
-    if given := getattr(config, "workerinput", None):
+    if worker_input := getattr(config, "workerinput", None):
         register(Worker())
-        if ORDERS in given:
+        if ORDERS in worker_input:
             from quorate.pytest_plugin.ssh_worker import SshWorker
 
             register(SshWorker(config))
         return
-    register(controller := Controller(config, load_rest))
+    controller = Controller(config, load_rest)
+    register(controller)
     if has_ssh_workers(config):
         from quorate.pytest_plugin.ssh_controller import SshController
 
@@ -137,7 +141,7 @@ def pytest_pycollect_makemodule(
 
 
 def pytest_report_header(config: pytest.Config) -> list[str]:
-    """Name the user's files, and each input that has no effect."""
+    """Return header lines that name the user's files, and each input that has no effect."""
     if USED not in config.stash:
         return []
     from quorate.pytest_plugin.inputs import describe_inputs
@@ -155,17 +159,17 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Name a misspelt mark. Keep the tests for a lab, or those for an existing cluster."""
+    """Print a hint for a misspelt mark, and drop the `items` for the other kind of cluster."""
     if USED in config.stash:
         from quorate.pytest_plugin.marks import misspelt
 
         terminal = config.pluginmanager.get_plugin("terminalreporter")
         if terminal and (hints := "\n".join(misspelt(config, items))):
             terminal.write_line(hints, yellow=True)
-    if ours := {item for item in items if any(map(item.get_closest_marker, PLACES))}:
+    if restricted := {item for item in items if any(map(item.get_closest_marker, PLACES))}:
         from quorate.pytest_plugin.parameters import for_other_clusters
 
-        others = for_other_clusters(config, ours)
+        others = for_other_clusters(config, restricted)
         items[:] = [item for item in items if item not in others]
         left_out = [*config.stash.get(LEFT_OUT, [])]
         config.hook.pytest_deselected(items=sorted(others, key=lambda item: item.nodeid))
@@ -173,19 +177,19 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
-    """Remember what was named, for the report."""
+    """Remember that `item` was collected, for the report."""
     item.config.stash.setdefault(COLLECTED, set()).add(item.nodeid)
 
 
 def pytest_deselected(items: Sequence[pytest.Item]) -> None:
-    """Remember what was left out, for the report."""
+    """Remember that `items` were left out, for the report."""
     if items:
         items[0].config.stash.setdefault(LEFT_OUT, []).extend(items)
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_finish(session: pytest.Session) -> None:
-    """Load the rest if a selected test has a fixture of Quorate.
+    """Load the rest of the plugin if a selected test has a fixture of Quorate.
 
     A worker does it before it tells its controller that it has collected the tests.
     """
@@ -193,15 +197,15 @@ def pytest_collection_finish(session: pytest.Session) -> None:
     ours = {name for item in session.items for name in our_fixtures(item)}
     if ours & STARTS_LAB and USED not in config.stash and not has_asked(session):
         return
-    of_gate = run_of_gate(config)
-    if (ours or of_gate) and not any(config.getoption(name) for name in LISTS):
+    gate_folder = run_of_gate(config)
+    if (ours or gate_folder) and not any(config.getoption(name) for name in LISTS):
         shared = getattr(config, "workerinput", {}).get("quorate_run")
-        load_rest(config, Path(shared) if shared else of_gate, session.items)
+        load_rest(config, Path(shared) if shared else gate_folder, session.items)
 
 
 @pytest.hookimpl(tryfirst=True)
 def pytest_fixture_setup(fixturedef: pytest.FixtureDef[object], request: SubRequest) -> None:
-    """Start no lab for another project, whose own fixture `cluster` is missing."""
+    """Refuse to start a lab for a project that has only lost its own fixture `cluster`."""
     if USED not in request.config.stash:
         refuse_lab(fixturedef, request)
 
@@ -224,14 +228,16 @@ def load_rest(
     show_progress(config)
     recorded = [item for item in items or () if our_fixtures(item) & RECORDED]
     if recorded or items is None or run_of_gate(config):
-        left_out = config.stash.get(LEFT_OUT, [])
-        open_run(config, shared, recorded, [i for i in left_out if our_fixtures(i) & RECORDED])
+        left_out = [
+            item for item in config.stash.get(LEFT_OUT, []) if our_fixtures(item) & RECORDED
+        ]
+        open_run(config, shared, recorded, left_out)
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_cmdline_main(config: pytest.Config) -> Generator[None, object, object]:
     """Exit with 2 for an unusable option (pytest's own status is 4), and 130 for an interrupt."""
-    _use_workers(config)
+    _enable_ssh_workers(config)
     interrupts = _Interrupts()
     config.pluginmanager.register(interrupts)
     try:
@@ -245,8 +251,11 @@ def pytest_cmdline_main(config: pytest.Config) -> Generator[None, object, object
     return Exit.INTERRUPTED if interrupts.seen and USED in config.stash else status
 
 
-def _use_workers(config: pytest.Config) -> None:
-    """Without `--dist`, pytest-xdist would ignore `--tx`. Long tests are dealt singly."""
+def _enable_ssh_workers(config: pytest.Config) -> None:
+    """Make pytest-xdist use the SSH workers of `--tx`, and deal them one test at a time.
+
+    Without `--dist`, it would ignore `--tx`.
+    """
     if config.getoption("tx", None) and not hasattr(config, "workerinput"):
         from quorate.pytest_plugin.workers import has_ssh_workers
 

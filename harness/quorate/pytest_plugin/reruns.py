@@ -77,8 +77,11 @@ def pytest_sessionfinish(session: pytest.Session) -> None:
 
 def tests_ended(terminal: pytest.TerminalReporter) -> set[str | None]:
     """Return the tests that have a result, and will not run again."""
-    ended = (reports for kind, reports in terminal.stats.items() if kind not in ("", RERUN))
-    return {getattr(report, "nodeid", None) for reports in ended for report in reports}
+    ended: set[str | None] = set()
+    for kind, reports in terminal.stats.items():
+        if kind not in ("", RERUN):
+            ended.update(getattr(report, "nodeid", None) for report in reports)
+    return ended
 
 
 def _may_rerun(item: pytest.Item) -> bool:
@@ -88,8 +91,8 @@ def _may_rerun(item: pytest.Item) -> bool:
     """
     if CONFIRMS in item.stash or item.get_closest_marker("allowed_as"):
         return False
-    worker = hasattr(item.config, "workerinput")
-    return RUN in item.config.stash and item.stash[BEGUN] < RUNS and not worker
+    is_worker = hasattr(item.config, "workerinput")
+    return RUN in item.config.stash and item.stash[BEGUN] < RUNS and not is_worker
 
 
 def _has_own_error(call: pytest.CallInfo[None]) -> bool:
@@ -104,7 +107,7 @@ def _has_own_error(call: pytest.CallInfo[None]) -> bool:
 
 
 def _set_aside(folder: Path, name: str) -> None:
-    """Move the files of an earlier run into a folder of their own."""
+    """Move the files in `folder`, which an earlier run has left, into its subfolder `name`."""
     files = [file for file in folder.iterdir() if file.is_file()]
     (folder / name).mkdir()
     for file in files:

@@ -43,7 +43,10 @@ FAILURES = (Exception, pytest.fail.Exception, pytest.skip.Exception)
 
 @pytest.hookimpl(specname="pytest_runtest_setup", tryfirst=True)
 def pytest_store_test(item: pytest.Item) -> None:
-    """Begin the test's folder. This is no wrapper, because it fails on a full disk."""
+    """Make the folder of `item`, and write what the test is about.
+
+    This is no wrapper, because it fails on a full disk.
+    """
     if RUN in item.config.stash:
         if BEGAN not in item.config.stash:
             item.config.stash[BEGAN] = True
@@ -87,12 +90,12 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None]:
             pytest.skip(str(error))
         _collect_evidence(item)
         is_xfail = trial and isinstance(error, pytest.xfail.Exception)
-        cause = _unfit_lab(item) or (_translate(error) if is_xfail else error)
-        if not trial or _failed(item, trial, cause):
+        cause = _invalid_if_lab_unfit(item) or (_as_quorate_error(error) if is_xfail else error)
+        if not trial or _judge_failure(item, trial, cause):
             raise cause from None
     finally:
         if trial:
-            _report(item, trial)
+            _attach_trial(item, trial)
     if settings(item.config).evidence:
         _collect_evidence(item)
     if trial and trial.tolerance:
@@ -106,7 +109,7 @@ def pytest_runtest_teardown(item: pytest.Item) -> Generator[None]:
         yield
     except FAILURES as error:
         if trial := item.stash.get(TRIAL, None):
-            trial.amend(_translate(error))
+            trial.amend(_as_quorate_error(error))
         raise
     finally:
         # pytest keeps each item. The probes wait while the garbage collector walks old records.
@@ -116,26 +119,28 @@ def pytest_runtest_teardown(item: pytest.Item) -> Generator[None]:
 
 
 def _say_verdict(item: pytest.Item) -> None:
-    """Print the verdict now, because the run's summary may be hours away."""
+    """Print the verdict of `item` now, because the run's summary may be hours away."""
+    if RUN not in item.config.stash:
+        return
     with suppress(NoVerdict, OSError):
-        folder = folder_of(item) if RUN in item.config.stash else None
-        for line in brief(item.nodeid, read_verdict(folder), folder) if folder else ():
+        folder = folder_of(item)
+        for line in brief(item.nodeid, read_verdict(folder), folder):
             reporter.say(line)
 
 
 def _has_injected(item: pytest.Item) -> bool:
-    """A skip after a fault would delete the record of what the fault did."""
+    """Return whether `item` has injected a fault. A skip would then delete the fault's record."""
     timeline = getattr(item, "funcargs", {}).get("timeline")
     return isinstance(timeline, Timeline) and timeline.knows(FaultInjecting)
 
 
-def _failed(item: pytest.Item, trial: Observed, error: BaseException) -> bool:
+def _judge_failure(item: pytest.Item, trial: Observed, error: BaseException) -> bool:
     """Judge a test that ended with an error. Return False if it is a limit, or accepted."""
     item.add_report_section("call", "story", trial.describe()["story"])
-    return trial.failed(_translate(error))
+    return trial.failed(_as_quorate_error(error))
 
 
-def _report(item: pytest.Item, trial: Observed) -> None:
+def _attach_trial(item: pytest.Item, trial: Observed) -> None:
     """Attach the trial's texts to the report, and its duration to junit.xml."""
     cluster_s = trial.real_time.total_seconds()
     item.user_properties.append((CLUSTER_S, f"{cluster_s:.1f}"))
@@ -145,7 +150,7 @@ def _report(item: pytest.Item, trial: Observed) -> None:
         allure.attach(drawing, "latency", allure.attachment_type.SVG)
 
 
-def _unfit_lab(item: pytest.Item) -> Invalid | None:
+def _invalid_if_lab_unfit(item: pytest.Item) -> Invalid | None:
     """Return Invalid with the reason if the test's lab is unfit, else None."""
     get_reason = item.stash.get(UNFIT, None)
     target = getattr(item, "funcargs", {}).get("living_cluster")  # a smoke test has only this
@@ -153,8 +158,8 @@ def _unfit_lab(item: pytest.Item) -> Invalid | None:
     return Invalid(reason) if reason else None
 
 
-def _translate(error: BaseException) -> BaseException:
-    """Return the harness's exception for those of pytest.fail and pytest.skip."""
+def _as_quorate_error(error: BaseException) -> BaseException:
+    """Return `error`, but a ClusterError for pytest.fail, and Invalid for pytest.skip."""
     if isinstance(error, pytest.fail.Exception):
         return ClusterError(str(error))
     if isinstance(error, pytest.skip.Exception):
@@ -163,7 +168,7 @@ def _translate(error: BaseException) -> BaseException:
 
 
 def _collect_evidence(item: pytest.Item) -> None:
-    """Collect evidence, before the judgement may freeze the lab and restore it."""
+    """Collect the evidence of `item`, before the judgement may freeze the lab and restore it."""
     _prepare_evidence(item)
     if collect := item.stash.get(EVIDENCE, None):
         collect()
@@ -172,11 +177,8 @@ def _collect_evidence(item: pytest.Item) -> None:
 def _prepare_evidence(item: pytest.Item) -> None:
     """Note where the logs of the living cluster end now, so that the evidence begins there."""
     target = item.config.stash.get(TARGET, None)
-    if (
-        target
-        and EVIDENCE not in item.stash
-        and "living_cluster" in getattr(item, "fixturenames", ())
-    ):
+    uses_cluster = "living_cluster" in getattr(item, "fixturenames", ())
+    if target and uses_cluster and EVIDENCE not in item.stash:
         evidence = Evidence(target)
         item.stash[EVIDENCE] = lambda: evidence.collect(folder_of(item))
 
@@ -199,7 +201,7 @@ def pytest_runtest_makereport(
     if verdict := tolerated_as(report):
         item.user_properties.append(("verdict", verdict))
     elif call.excinfo is not None:
-        _blame(report, call.excinfo)
+        _assign_blame(report, call.excinfo)
         if report.failed and not invalid and RUN in item.config.stash:
             _word_failure(item, report, call.excinfo)
         elif invalid and RUN in item.config.stash and item.config.get_verbosity() <= 0:
@@ -212,7 +214,9 @@ def pytest_runtest_makereport(
 def _word_failure(
     item: pytest.Item, report: pytest.TestReport, error: pytest.ExceptionInfo[BaseException]
 ) -> None:
-    """Begin a failure with its statement. Only `-v` keeps the log and the story.
+    """Rewrite the failure text of `report`, so that it begins with the judge's statement.
+
+    Only `-v` keeps the log and the story.
 
     An error of the cluster or the lab is its sentence and the line of the test. Only
     `--full-trace` keeps Quorate's own frames.
@@ -220,9 +224,11 @@ def _word_failure(
     if error.errisinstance((ClusterError, LabError)) and not item.config.getoption("fulltrace"):
         lines = [frame.lineno for frame in error.traceback if frame.path == item.path]
         path, first, _ = item.location
-        report.longrepr = f"{path}:{(lines[-1] if lines else first or 0) + 1}: {error.value}"
+        line_index = lines[-1] if lines else first or 0
+        report.longrepr = f"{path}:{line_index + 1}: {error.value}"
     is_judged = TRIAL in item.stash and report.when == "call"
-    if statement := read_statement(folder_of(item)) if is_judged else None:
+    statement = read_statement(folder_of(item)) if is_judged else None
+    if statement:
         rest = str(report.longrepr), f"Evidence: {folder_of(item)}"
         report.longrepr = "\n".join([*statement.lines, "", *rest])
         if item.config.get_verbosity() <= 0:
@@ -230,12 +236,12 @@ def _word_failure(
 
 
 def _drop_log(report: pytest.TestReport) -> None:
-    """Leave out what log.txt and the page have."""
-    long = ("Captured log", "Captured story")
-    report.sections = [one for one in report.sections if not one[0].startswith(long)]
+    """Remove the captured log and story from `report`: log.txt and the page have both."""
+    titles = ("Captured log", "Captured story")
+    report.sections = [section for section in report.sections if not section[0].startswith(titles)]
 
 
-def _blame(report: pytest.TestReport, error: pytest.ExceptionInfo[BaseException]) -> None:
+def _assign_blame(report: pytest.TestReport, error: pytest.ExceptionInfo[BaseException]) -> None:
     """Mark a report as a failure of the lab, or of a cluster that may be broken before the test."""
     if report.when != "call" and not error.errisinstance((AssertionError, pytest.fail.Exception)):
         report.sections.append(LAB_FAILED)

@@ -69,7 +69,7 @@ def open_run(
     """
     if RUN in config.stash:
         return
-    run = config.stash[RUN] = _folder(home(config) / "reports", shared)
+    run = config.stash[RUN] = _make_run_folder(home(config) / "reports", shared)
     if not config.option.allure_report_dir:
         config.option.allure_report_dir = str(run / "allure")
         allure_plugin.pytest_configure(config)
@@ -80,17 +80,17 @@ def open_run(
         config.stash[junitxml.xml_key].pytest_sessionstart()
     milestones.facts.setdefault("began", now())
     if not hasattr(config, "workerinput"):
-        config.pluginmanager.register(_Facts(run))
+        config.pluginmanager.register(_FactsWriter(run))
     if selected:
         config.pluginmanager.register(Beat())
-        write_selection(run, _selection(config, selected, left_out))
+        write_selection(run, _describe_selection(config, selected, left_out))
     logging.getLogger("quorate").addHandler(Storing(config, run))
     logging.getLogger("quorate").setLevel(logging.DEBUG)
     reporter.remember_in(settings(config).state.root / "steps.json")
 
 
-class _Facts:
-    """Keeps run.json current from the start, because the run may be killed."""
+class _FactsWriter:
+    """A plugin that keeps run.json current from the start, because the run may be killed."""
 
     def __init__(self, run: Path) -> None:
         self._file = run / FACTS
@@ -98,16 +98,17 @@ class _Facts:
         self._write()
 
     def pytest_runtest_logstart(self, nodeid: str) -> None:
-        """Note a test that has begun."""
+        """Record the test `nodeid` as unfinished in run.json."""
         milestones.unfinished.append(nodeid)
         self._write()
 
     def pytest_runtest_logfinish(self, nodeid: str) -> None:
-        """Note that it has ended."""
+        """Remove the test `nodeid` from the unfinished ones in run.json."""
         milestones.unfinished = [test for test in milestones.unfinished if test != nodeid]
         self._write()
 
     def _write(self) -> None:
+        """Write run.json, and ignore an error: the end of the run reports that."""
         with suppress(LabError, OSError):  # the end of the run says so
             milestones.write(self._file)
 
@@ -115,13 +116,18 @@ class _Facts:
 def pytest_keyboard_interrupt(excinfo: pytest.ExceptionInfo[BaseException]) -> None:
     """Note an interrupt. pytest calls this hook also for `pytest.exit`."""
     if excinfo.type is KeyboardInterrupt:
-        by = received()
-        milestones.facts[INTERRUPTED] = by.name if by and by != signal.SIGINT else "Ctrl-C"
+        received_signal = received()
+        milestones.facts[INTERRUPTED] = (
+            received_signal.name
+            if received_signal and received_signal != signal.SIGINT
+            else "Ctrl-C"
+        )
 
 
-def _selection(
+def _describe_selection(
     config: pytest.Config, selected: Sequence[pytest.Item], left_out: Sequence[pytest.Item]
 ) -> Selection:
+    """Return the record of which tests were selected, left out, and not named at all."""
     return Selection(
         keyword=config.option.keyword,
         mark=config.option.markexpr,
@@ -132,7 +138,8 @@ def _selection(
     )
 
 
-def _folder(reports: Path, shared: Path | None) -> Path:
+def _make_run_folder(reports: Path, shared: Path | None) -> Path:
+    """Make and return the run's folder: `shared` if given, or else a new one in `reports`."""
     latest = reports / LATEST
     if latest.exists() and not latest.is_symlink():
         raise pytest.UsageError(f"{latest}: is no link to a run; move it away")
@@ -152,12 +159,14 @@ def show_progress(config: pytest.Config) -> None:
     descriptor before, and lets pytest write to the copy as well, to keep the output in order.
     """
     output = config.pluginmanager.get_plugin("terminalreporter")
-    if given := getattr(config, "workerinput", None):  # pytest-xdist passes on only its stderr
+    if worker_input := getattr(
+        config, "workerinput", None
+    ):  # pytest-xdist passes on only its stderr
         screen = lasting_screen(os.dup(2))
         config.add_cleanup(screen.close)
         reporter.console = Console(file=screen, highlight=False, force_terminal=False)
-        reporter.prefix = f"{given['workerid']}: "
-    if given or output is None:
+        reporter.prefix = f"{worker_input['workerid']}: "
+    if worker_input or output is None:
         return
     terminal = config.get_terminal_writer()
     original = terminal._file
@@ -167,6 +176,7 @@ def show_progress(config: pytest.Config) -> None:
         terminal._file = screen
 
         def restore() -> None:
+            """Give pytest its own terminal back, and close the copy."""
             terminal._file = original
             screen.close()
 
@@ -183,12 +193,15 @@ def show_progress(config: pytest.Config) -> None:
 
 
 def _is_brief(config: pytest.Config) -> bool:
-    """In a gate, each test has told its verdict, and the gate's last screen follows."""
+    """Return whether the summary is left out, since a gate prints its own last screen."""
     return bool(request_of(config).run) and config.get_verbosity() < 1
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
-    """Let a gate's run repeat no failure. An error of the lab stands nowhere else."""
+    """Print no tracebacks at the end of a gate's run, unless the lab has failed.
+
+    An error of the lab stands nowhere else.
+    """
     terminal = session.config.pluginmanager.get_plugin("terminalreporter")
     if terminal and _is_brief(session.config):
         failed = terminal.stats.get("failed", [])
@@ -208,7 +221,7 @@ def pytest_terminal_summary(
             correct(Path(junit), statements)
     if judged and not _is_brief(config):
         terminalreporter.section("verdicts")
-        for line in _verdicts(judged, folders, verbose=config.get_verbosity() > 0):
+        for line in _verdict_lines(judged, folders, verbose=config.get_verbosity() > 0):
             terminalreporter.write_line(line)
     for line in _unused_risks(config, judged):
         terminalreporter.write_line(line)
@@ -233,17 +246,20 @@ def _unused_risks(config: pytest.Config, judged: dict[str, Judgement]) -> list[s
     return [*misspelt_risks(of_user), *unused_in_tests(of_user, judged)]
 
 
-def _verdicts(
+def _verdict_lines(
     judged: dict[str, Judgement], folders: dict[str, Path], *, verbose: bool
 ) -> Iterator[str]:
+    """Yield the summary's lines for the `judged` tests; with `verbose`, all their measurements."""
     profile, clock_rate = map(milestones.facts.get, ("profile", "clock_rate"))
-    if rates := [one.mean_clock_rate for one in judged.values() if one.mean_clock_rate]:
+    if rates := [
+        judgement.mean_clock_rate for judgement in judged.values() if judgement.mean_clock_rate
+    ]:
         clock_rate = f"{clock_rate} at work, {sum(rates) / len(rates):.2g} on average"
     timings = f"acceleration: {profile}, clock rate: {clock_rate}"
     if verbose:
         yield timings
-        for test, one in judged.items():
-            yield "\n  ".join([test, *leading(one, folders[test]), *describe(one)])
+        for test, judgement in judged.items():
+            yield "\n  ".join([test, *leading(judgement, folders[test]), *describe(judgement)])
         return
     for test in sorted(judged, key=lambda test: -WORST.index(judged[test].verdict)):
         yield from brief(test, judged[test], folders[test])
@@ -261,19 +277,19 @@ def pytest_unconfigure(config: pytest.Config) -> None:
             shutil.rmtree(run, ignore_errors=True)  # no test began
     elif run is not None:
         try:
-            _finish(run, config)
+            _write_report(run, config)
         except (InputError, LabError, OSError) as error:
-            _say(f"no report: {error}")
+            _print_lines(f"no report: {error}")
 
 
-def _finish(run: Path, config: pytest.Config) -> None:
+def _write_report(run: Path, config: pytest.Config) -> None:
     """Store the facts of the run, and make its page. `--junitxml` may have named another file."""
-    here, given = config.invocation_params.dir, config.option
-    junit, allure = here / given.xmlpath, here / given.allure_report_dir
+    here, options = config.invocation_params.dir, config.option
+    junit, allure = here / options.xmlpath, here / options.allure_report_dir
     if junit.is_file() and not (run / "junit.xml").exists():
         write_bytes(run / "junit.xml", junit.read_bytes())
     if config.get_verbosity() > 0:
-        _say(*summary(durations(run)))
+        _print_lines(*summary(durations(run)))
     milestones.reach("end")
     milestones.facts["ended"] = now()
     milestones.write(run / FACTS)
@@ -284,9 +300,10 @@ def _finish(run: Path, config: pytest.Config) -> None:
         allure_counts.recount(allure, run.name, overview.counts)
         complete(allure, milestones.facts, overview)
     write_page("report", run / PAGE, all=overview)
-    _say(f"report: {run / PAGE}")
+    _print_lines(f"report: {run / PAGE}")
 
 
-def _say(*lines: str) -> None:
+def _print_lines(*lines: str) -> None:
+    """Print `lines` on the run's console, without markup or wrapping."""
     for line in lines:
         reporter.console.print(line, markup=False, soft_wrap=True)

@@ -87,44 +87,51 @@ def settings(config: pytest.Config) -> Settings:
     """
 
     def value(name: str) -> str:
-        default = DEFAULTS.get(name, "")
+        """Return the option `name` from the command line, its variable, or else its default."""
         given: str | None = config.getoption(destination(name), None)
-        return os.environ.get(VARIABLES.get(name, ""), "") or default if given is None else given
+        if given is not None:
+            return given
+        return os.environ.get(VARIABLES.get(name, ""), "") or DEFAULTS.get(name, "")
 
     def path(name: str) -> Path:
+        """Return the option `name` as a path. Raises InputError if it is none."""
         try:
             return given_path(value(name))
         except ValueError as error:
             raise InputError(f"--{name}: {error}") from None
 
     def listed(name: str) -> list[str]:
+        """Return the values of the repeatable option `name`; its variable has them with commas."""
         given: list[str] | None = config.getoption(destination(name), None)
-        return _words(value(name)) if given is None else given
+        return _split_at_commas(value(name)) if given is None else given
 
     def is_set(name: str) -> bool:
+        """Return whether the flag `name` was given."""
         return bool(config.getoption(destination(name), None))
 
     if is_set("freeze-on-failure") and is_set("no-checkpoint"):
         raise InputError("--freeze-on-failure saves a checkpoint: leave out --no-checkpoint")
-    kept = request_of(config).kept_plan
-    plan = Path(kept) if kept else plan_file(path("plan"))
-    is_at_home = (project_at(home(config)) or not IN_CHECKOUT) and not _given(config, "lab-dir")
+    kept_plan = request_of(config).kept_plan
+    plan = Path(kept_plan) if kept_plan else plan_file(path("plan"))
+    is_at_home = (project_at(home(config)) or not IN_CHECKOUT) and not _is_given(config, "lab-dir")
     lab_dir = labs_of(home(config)) if is_at_home else path("lab-dir")
     return Settings(
         plan_file=plan,
-        profiles=[] if kept else listed("profile"),
-        overrides=[] if kept else listed("set"),
+        profiles=[] if kept_plan else listed("profile"),
+        overrides=[] if kept_plan else listed("set"),
         changes=listed("change"),
         state=State(lab_dir, lab_of(config, value("lab"))),
         labs=getattr(config, "workerinput", {}).get("workercount", 1),
-        accel=_acceleration(value("accel")),
+        accel=_check_acceleration(value("accel")),
         keep_lab=is_set("keep-lab"),
-        inventory=path("inventory") if _given(config, "inventory") else None,
-        objectives=path("objectives") if _given(config, "objectives") else _limits(config, plan),
-        repeat=_count("repeat", value("repeat"), least=1),
-        confirm=_count("confirm", value("confirm"), least=0),
+        inventory=path("inventory") if _is_given(config, "inventory") else None,
+        objectives=path("objectives")
+        if _is_given(config, "objectives")
+        else _default_objectives_file(config, plan),
+        repeat=_parse_count("repeat", value("repeat"), least=1),
+        confirm=_parse_count("confirm", value("confirm"), least=0),
         fail_on_new_lines=is_set("fail-on-new-lines"),
-        until_broken=_invariants(value("until-broken")),
+        until_broken=_parse_invariants(value("until-broken")),
         freeze=is_set("freeze-on-failure"),
         returns=is_set("return"),
         restores=not is_set("no-checkpoint"),
@@ -176,18 +183,20 @@ def plan_of(config: pytest.Config) -> Plan:
 
 
 def sides(config: pytest.Config) -> Sides:
-    """Return the changes of this run, and its plan without and with them.
+    """Return the changes of this run, with the plan before and after them.
 
     Raises:
         InputError: a change has a mistake, or does not fit the plan.
     """
     if SIDES not in config.stash:
         options = settings(config)
-        both = sides_of([*map(load_change, options.changes)], options.read_plan)
-        if whose := request_of(config).limits_of:
-            plan = {"unchanged": both.unchanged, "changed": both.changed}.get(whose)
-            both = replace(both, limits_of=plan or load(Path(whose)))
-        config.stash[SIDES] = both
+        run_sides = sides_of([*map(load_change, options.changes)], options.read_plan)
+        if side_or_file := request_of(config).limits_of:
+            plan = {"unchanged": run_sides.unchanged, "changed": run_sides.changed}.get(
+                side_or_file
+            )
+            run_sides = replace(run_sides, limits_of=plan or load(Path(side_or_file)))
+        config.stash[SIDES] = run_sides
     return config.stash[SIDES]
 
 
@@ -203,52 +212,58 @@ def check(config: pytest.Config) -> None:
         options = settings(config)
         plan_of(config)
         check_objectives(options.objectives)
-        if _given(config, "shard") or _given(config, "shard-by"):
+        if _is_given(config, "shard") or _is_given(config, "shard-by"):
             config.pluginmanager.register(Shard(config))
-        _check_existing(config, options)
+        _prepare_existing_cluster(config, options)
     except InputError as error:
         raise pytest.UsageError(str(error)) from None
 
 
-def _check_existing(config: pytest.Config, options: Settings) -> None:
+def _prepare_existing_cluster(config: pytest.Config, options: Settings) -> None:
+    """Check the options that concern `--inventory`, and load its plugin if it is given."""
     if options.inventory is None:
-        for name in (name for name in ("dry-run", "cluster-name") if _given(config, name)):
-            raise InputError(f"--{name} is for an existing cluster; add --inventory FILE")
+        for name in ("dry-run", "cluster-name"):
+            if _is_given(config, name):
+                raise InputError(f"--{name} is for an existing cluster; add --inventory FILE")
         return
     load_inventory(options.inventory)
     if options.changes:
         raise InputError("--change: a cluster of your own is not changed; leave out --inventory")
-    again = {"--confirm": options.confirm, "-n": config.getoption("dist", "no") != "no"}
-    for name in (name for name in again if again[name] and _given(config, "cluster-name")):
-        why = "an existing cluster gets one fault at a time, and none after a failure"
-        raise InputError(f"{name}: {why}; leave it out")
+    more_faults = {"--confirm": options.confirm, "-n": config.getoption("dist", "no") != "no"}
+    for name, is_used in more_faults.items():
+        if is_used and _is_given(config, "cluster-name"):
+            why = "an existing cluster gets one fault at a time, and none after a failure"
+            raise InputError(f"{name}: {why}; leave it out")
     config.pluginmanager.import_plugin("quorate.pytest_plugin.existing")
 
 
-def _limits(config: pytest.Config, plan: Path) -> Path:
-    """Return the limits in the folder of a twin, or else the shipped ones, which follow timers."""
-    own = plan.parent / OBJECTIVES
+def _default_objectives_file(config: pytest.Config, plan: Path) -> Path:
+    """Return the objectives file beside a twin's `plan`, or else the shipped one.
+
+    The shipped limits follow the cluster's timers.
+    """
+    beside_plan = plan.parent / OBJECTIVES
     if request_of(config).limits_of:
         from quorate.site.twin.folder import writer_of  # other runs start sooner without
 
-        if writer_of(own) == "twin":
+        if writer_of(beside_plan) == "twin":
             return Path(DEFAULTS["objectives"])
-    is_twin = own.is_file() and content(plan, Plan).get("twin")
-    return own if is_twin else Path(DEFAULTS["objectives"])
+    is_twin = beside_plan.is_file() and content(plan, Plan).get("twin")
+    return beside_plan if is_twin else Path(DEFAULTS["objectives"])
 
 
-def _given(config: pytest.Config, name: str) -> bool:
-    """Return whether an option was given, or its variable is set."""
+def _is_given(config: pytest.Config, name: str) -> bool:
+    """Return whether the option `name` was given, or its environment variable is set."""
     in_environment = bool(os.environ.get(VARIABLES.get(name, "")))
     return config.getoption(destination(name), None) is not None or in_environment
 
 
-def _words(text: str) -> list[str]:
+def _split_at_commas(text: str) -> list[str]:
     """Return the words between commas, without spaces around them."""
     return [word.strip() for word in text.split(",") if word.strip()]
 
 
-def _acceleration(name: str) -> str:
+def _check_acceleration(name: str) -> str:
     """Return the validated acceleration. argparse's own error message has four lines."""
     if name not in ACCELERATIONS:
         choices = ", ".join(ACCELERATIONS)
@@ -256,14 +271,16 @@ def _acceleration(name: str) -> str:
     return name
 
 
-def _count(option: str, text: str, *, least: int) -> int:
+def _parse_count(option: str, text: str, *, least: int) -> int:
+    """Return `text` as a count from `least` to 9999. Raises InputError, which names `option`."""
     if not re.fullmatch("0|[1-9][0-9]{0,3}", text) or int(text) < least:
         raise InputError(f"--{option} {text}: write a count from {least} to 9999")
     return int(text)
 
 
-def _invariants(text: str) -> list[str]:
-    numbers = _words(text)
+def _parse_invariants(text: str) -> list[str]:
+    """Return the invariants' numbers in `text`, as I5,I6. Raises InputError for an unknown one."""
+    numbers = _split_at_commas(text)
     if unknown := unknown_numbers(numbers):
         raise InputError(f"--until-broken: {unknown}")
     return numbers

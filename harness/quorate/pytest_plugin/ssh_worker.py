@@ -23,7 +23,7 @@ ENDING_S = 60
 
 
 def take_over(pid_file: Path) -> None:
-    """End the earlier worker of this run and this lab, and write this one's process id.
+    """End the earlier worker that `pid_file` names, and write this process's id there.
 
     A worker outlives its connection: for 5 to 15 s, or for as long as it has not noticed the loss.
     """
@@ -40,37 +40,43 @@ def take_over(pid_file: Path) -> None:
 
 
 class SshWorker:
-    """Sends on a channel of execnet, which keeps its messages in order with the test reports."""
+    """The plugin of a worker on another machine, which sends its files to the controller.
+
+    It sends on a channel of execnet, which keeps its messages in order with the test reports.
+    """
 
     def __init__(self, config: pytest.Config) -> None:
-        given: dict[str, Any] = vars(config)["workerinput"]
-        orders = given[ORDERS]
+        worker_input: dict[str, Any] = vars(config)["workerinput"]
+        orders = worker_input[ORDERS]
         os.environ.update(orders["variables"])
         if orders["tests"]:
             config.args, config.args_source = orders["tests"], pytest.Config.ArgsSource.ARGS
-        outbox = home(config) / "reports" / f".{given['testrunuid']}-{given['workerid']}"
-        self._run = outbox / Path(given[FOLDER]).name
-        self._theirs, given[FOLDER] = given[FOLDER], str(self._run)
-        self._channel, self._plan = orders["channel"], orders["plan"]
+        outbox = (
+            home(config) / "reports" / f".{worker_input['testrunuid']}-{worker_input['workerid']}"
+        )
+        self._run = outbox / Path(worker_input[FOLDER]).name
+        self._controllers_run = worker_input[FOLDER]
+        worker_input[FOLDER] = str(self._run)
+        self._channel, self._plan_digest = orders["channel"], orders["plan"]
         self._log_sent = 0
-        self._why = ""
+        self._reason_to_leave = ""
         config.add_cleanup(lambda: shutil.rmtree(outbox, ignore_errors=True))
-        place = f"{given['testrunuid']}-{socket.gethostname()}-{orders['place']}"
+        place = f"{worker_input['testrunuid']}-{socket.gethostname()}-{orders['place']}"
         self._pid_file = outbox.with_name(f".{place}.pid")
         take_over(self._pid_file)
         config.add_cleanup(lambda: self._pid_file.unlink(missing_ok=True))
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtest_setup(self, item: pytest.Item) -> None:
-        """Test no other cluster than the controller means."""
+        """End the run if this machine's plan differs from the controller's."""
         from quorate.pytest_plugin.settings import plan_of
 
-        if plan_of(item.config).digest != self._plan:
+        if plan_of(item.config).digest != self._plan_digest:
             pytest.exit("its plan differs from that of this run; copy the project to it")
 
     def pytest_collection_finish(self) -> None:
-        """Send what is to run. The controller opens the run when it has that."""
-        self._send()
+        """Send the list of selected tests. The controller opens the run when it has that."""
+        self._send_files()
 
     @pytest.hookimpl(wrapper=True, tryfirst=True)
     def pytest_runtest_protocol(self) -> Generator[None, object, object]:
@@ -78,32 +84,36 @@ class SshWorker:
         try:
             return (yield)
         finally:
-            self._send()
+            self._send_files()
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        """Let a failure name its evidence where the reader finds it."""
+        """Rewrite the paths in a failure's text, so that they name the controller's folder."""
         if isinstance(report.longrepr, str):
-            report.longrepr = report.longrepr.replace(str(self._run), self._theirs)
+            report.longrepr = report.longrepr.replace(str(self._run), self._controllers_run)
 
     def pytest_keyboard_interrupt(self, excinfo: pytest.ExceptionInfo[BaseException]) -> None:
         """Remember why this machine cannot go on, for instance because no lab can be built."""
-        self._why = str(excinfo.value) or "it was interrupted"
+        self._reason_to_leave = str(excinfo.value) or "it was interrupted"
 
     @pytest.hookimpl(trylast=True)
     def pytest_sessionfinish(self) -> None:
-        """Send the rest. A worker that cannot go on leaves as a lost one, so that others go on."""
-        self._send()
-        if self._why:
+        """Send the remaining files; exit like a lost worker if this machine cannot go on.
+
+        The other workers then take its tests.
+        """
+        self._send_files()
+        if self._reason_to_leave:
             shutil.rmtree(self._run.parent, ignore_errors=True)
             self._pid_file.unlink(missing_ok=True)
-            self._channel.send(("leaves", self._why))
+            self._channel.send(("leaves", self._reason_to_leave))
             os._exit(1)
 
-    def _send(self) -> None:
+    def _send_files(self) -> None:
+        """Move the run's files to the controller, and send the log's new lines and the facts."""
         from quorate.runs.run_folder import milestones
 
-        for file in sorted(one for one in self._run.rglob("*") if one.is_file()):
+        for file in sorted(path for path in self._run.rglob("*") if path.is_file()):
             name = str(file.relative_to(self._run))
             with file.open("rb") as content:
                 content.seek(self._log_sent if name == LOG else 0)
@@ -115,4 +125,6 @@ class SshWorker:
                 else:
                     file.unlink()
         if self._run.exists():
-            self._channel.send(("facts", {k: str(fact) for k, fact in milestones.facts.items()}))
+            self._channel.send(
+                ("facts", {key: str(fact) for key, fact in milestones.facts.items()})
+            )

@@ -77,14 +77,14 @@ def folder_of(item: pytest.Item) -> Path:
 
 
 def forget(item: pytest.Item) -> None:
-    """Clear what the last run of a test left in its item."""
+    """Clear the stash, properties and report sections that its last run has left in `item`."""
     item.stash = pytest.Stash()
     item.user_properties.clear()
     item._report_sections.clear()
 
 
 def about(item: pytest.Item) -> About:
-    """Return what the files of a run keep of a test."""
+    """Return the id, docstring and marks of `item`, as a run's files keep them."""
     promise = getattr(getattr(item, "obj", None), "__doc__", None) or ""
     marks = dict.fromkeys(mark.name for mark in item.iter_markers())
     return About(id=item.nodeid, promise=promise, marks=tuple(marks))

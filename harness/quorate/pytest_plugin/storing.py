@@ -15,7 +15,7 @@ from quorate.progress import reporter
 
 
 class Storing(logging.FileHandler):
-    """The log of `run`, and a plugin of pytest and of Allure for their files."""
+    """Writes the log of `run`, and turns a failed write of junit.xml or Allure into one line."""
 
     def __init__(self, config: pytest.Config, run: Path) -> None:
         super().__init__(run / "log.txt", encoding="utf-8", errors="backslashreplace")
@@ -28,7 +28,8 @@ class Storing(logging.FileHandler):
     def handleError(self, record: logging.LogRecord) -> None:  # noqa: N802  # of logging
         """Print no traceback for each line that is lost."""
 
-    def _allure_writes(self) -> Generator[None, object, object]:
+    def _catch_write_error(self) -> Generator[None, object, object]:
+        """Wrap a hook of Allure, and remember an OSError instead of raising it."""
         try:
             return (yield)
         except OSError as error:
@@ -37,8 +38,8 @@ class Storing(logging.FileHandler):
 
     @allure_commons.hookimpl(wrapper=True)
     def report_result(self) -> Generator[None, object, object]:
-        """Let an error of the disk not end pytest before it has taken the lab down."""
-        return (yield from self._allure_writes())
+        """Catch a disk error in Allure's write, so that pytest still takes the lab down."""
+        return (yield from self._catch_write_error())
 
     report_container = report_attached_data = report_attached_file = report_result
 
@@ -60,6 +61,7 @@ class Storing(logging.FileHandler):
                 session.exitstatus = Exit.LAB
 
     def _store(self, file: Path, content: bytes) -> None:
+        """Write `content` to `file`, and remember an error for the end of the run."""
         try:
             file.parent.mkdir(parents=True, exist_ok=True)
             write_bytes(file, content)

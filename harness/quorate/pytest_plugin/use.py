@@ -38,8 +38,14 @@ def run_of_gate(config: pytest.Config) -> Path | None:
 def our_fixtures(item: pytest.Item) -> set[str]:
     """Return the fixtures that a test gets from Quorate, and not from its own project."""
     info = getattr(item, "_fixtureinfo", None)
-    found = info.name2fixturedefs.items() if info else ()
-    return {name for name, known in found if known[-1].func.__module__.startswith("quorate.")}
+    if not info:
+        return set()
+    names = set()
+    for name, definitions in info.name2fixturedefs.items():
+        in_force = definitions[-1]
+        if in_force.func.__module__.startswith("quorate."):
+            names.add(name)
+    return names
 
 
 def is_named(config: pytest.Config) -> bool:
@@ -54,31 +60,36 @@ def is_project(config: pytest.Config) -> bool:
 
 
 def _conftests(config: pytest.Config) -> set[Path]:
+    """Return the conftest.py files that pytest has loaded."""
     plugins = (name for name, _ in config.pluginmanager.list_name_plugin())
     return {Path(name) for name in plugins if name.endswith("conftest.py")}
 
 
 def has_asked(session: pytest.Session) -> bool:
-    """Return whether the project means Quorate, and has not just lost a fixture of its own."""
+    """Return whether the project wants Quorate's fixtures, and has not just lost its own."""
     config = session.config
     if is_named(config):
         return True
-    named = {name for item in session.items for name in _named(item)}
-    if len(named) > 1 or named & UNMISTAKABLE or (home(config) / ".lab").is_dir():
+    requested = {name for item in session.items for name in _requested_fixtures(item)}
+    if len(requested) > 1 or requested & UNMISTAKABLE or (home(config) / ".lab").is_dir():
         return True
     return any(map(_means_quorate, _conftests(config) | {item.path for item in session.items}))
 
 
-def _named(item: pytest.Item) -> set[str]:
+def _requested_fixtures(item: pytest.Item) -> set[str]:
     """Return the fixtures of Quorate that a test, or a fixture of its project, asks for."""
     info, ours = getattr(item, "_fixtureinfo", None), our_fixtures(item)
     if info is None:
         return set()
-    own = (known[-1] for name, known in info.name2fixturedefs.items() if name not in ours)
-    return ours & {*info.initialnames, *(name for one in own for name in one.argnames)}
+    requested = set(info.initialnames)
+    for name, definitions in info.name2fixturedefs.items():
+        if name not in ours:
+            requested.update(definitions[-1].argnames)
+    return ours & requested
 
 
 def _means_quorate(file: Path) -> bool:
+    """Return whether `file` is in a shipped suite, imports Quorate, or names its plugin."""
     if file.is_relative_to(SUITES):
         return True
     text = file.read_text("utf-8", errors="replace") if file.is_file() else ""
@@ -90,7 +101,7 @@ def refuse_lab(fixture: pytest.FixtureDef[object], request: SubRequest) -> None:
     is_lab = fixture.argname in STARTS_LAB and fixture.func.__module__.startswith("quorate.")
     if is_lab and not has_asked(request.session):
         *_, first = request._iter_chain()
-        name = min(_named(request._pyfuncitem), default=first.fixturename)
+        name = min(_requested_fixtures(request._pyfuncitem), default=first.fixturename)
         way_out = "if you mean that of Quorate, write `import quorate` in conftest.py"
         error = pytest.fail.Exception(f"fixture {name!r} not found; {way_out}", pytrace=False)
         fixture.cached_result = (None, fixture.cache_key(request), (error, None))

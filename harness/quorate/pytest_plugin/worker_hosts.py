@@ -29,16 +29,20 @@ channel.send((os.path.isdir(channel.receive()), versions))
 ASKING_S = 60
 
 
-def completed(spec: str, home: Path) -> str:
-    """Return a worker's `--tx` with defaults: the project and Python are where they are here."""
+def with_defaults(spec: str, home: Path) -> str:
+    """Return the `--tx` value `spec` with defaults: the project and Python are placed as here."""
     keys = {part.partition("=")[0] for part in spec.split("//")}
     if "ssh" not in keys:
         return spec
     defaults = {"chdir": home, "python": sys.executable}
-    parts = [
-        f"ssh={SSH} {part[4:]}" if part.startswith("ssh=") else part for part in spec.split("//")
-    ]
-    return "//".join([*parts, *(f"{key}={defaults[key]}" for key in defaults if key not in keys)])
+    parts = []
+    for part in spec.split("//"):
+        if part.startswith("ssh="):
+            parts.append(f"ssh={SSH} {part.removeprefix('ssh=')}")
+        else:
+            parts.append(part)
+    parts += [f"{key}={value}" for key, value in defaults.items() if key not in keys]
+    return "//".join(parts)
 
 
 def host_of(spec: execnet.XSpec) -> str:
@@ -47,7 +51,10 @@ def host_of(spec: execnet.XSpec) -> str:
 
 
 def connects(act: Callable[[], object]) -> bool:
-    """Return whether a call reaches its machine. If not, execnet leaves the pipes of ssh open."""
+    """Call `act`, and return whether it has reached its machine.
+
+    If not, execnet leaves the pipes of ssh open. They are closed here without a warning.
+    """
     with warnings.catch_warnings():
         warnings.simplefilter("ignore", ResourceWarning)
         with suppress(*UNREACHABLE):
@@ -66,7 +73,9 @@ def check_host(text: str) -> None:
     spec, group, answers = execnet.XSpec(text), execnet.Group(), []
 
     def ask() -> None:
-        without_folder = "//".join(part for part in text.split("//") if part[:6] != "chdir=")
+        """Ask the machine for its project folder and its packages, into `answers`."""
+        parts = [part for part in text.split("//") if not part.startswith("chdir=")]
+        without_folder = "//".join(parts)
         channel = group.makegateway(without_folder).remote_exec(ASK)
         channel.send(spec.chdir)
         answers.extend(channel.receive(ASKING_S))
@@ -79,8 +88,10 @@ def check_host(text: str) -> None:
     if not has_folder:
         raise LabError(f"it has no folder {spec.chdir}; name its project with //chdir=FOLDER")
     for name in ("quorate-ha", "pytest-xdist"):
-        if (theirs := versions.get(name, "none")) != (own := importlib.metadata.version(name)):
-            raise LabError(f"{spec.python} there has {name} {theirs}; install {own}")
+        theirs = versions.get(name, "none")
+        ours = importlib.metadata.version(name)
+        if theirs != ours:
+            raise LabError(f"{spec.python} there has {name} {theirs}; install {ours}")
 
 
 def split_arguments(config: pytest.Config, home: Path) -> tuple[list[str], list[str]]:
@@ -93,12 +104,12 @@ def split_arguments(config: pytest.Config, home: Path) -> tuple[list[str], list[
     tests: list[str] = []
     for word in map(str, config.invocation_params.args):
         option, equals, value = word.partition("=")
-        if word in named and not _takes_a_word(options):
-            tests.append(_in_project(word, here, home))
+        if word in named and not _ends_with_expression_option(options):
+            tests.append(_relative_to_project(word, here, home))
         elif word.startswith("--") and equals:
-            options.append(f"{option}={_in_project(value, here, home)}")
+            options.append(f"{option}={_relative_to_project(value, here, home)}")
         elif options and os.path.lexists(here / word.partition("::")[0]):
-            options[-1] += f"={_in_project(word, here, home)}"
+            options[-1] += f"={_relative_to_project(word, here, home)}"
         else:
             options.append(word)
     return options, tests
@@ -108,15 +119,19 @@ def variables(home: Path) -> Iterator[tuple[str, str]]:
     """Yield the variables that say what is tested. SSH passes none on."""
     for name, variable in VARIABLES.items():
         if name not in OF_THE_MACHINE and (value := os.environ.get(variable)):
-            yield variable, _in_project(value, Path.cwd(), home)
+            yield variable, _relative_to_project(value, Path.cwd(), home)
 
 
-def _takes_a_word(before: Sequence[str]) -> bool:
-    """`storage` is a suite, and after `-m` a mark."""
-    return [*before[-1:]] in (["-m"], ["-k"])
+def _ends_with_expression_option(before: Sequence[str]) -> bool:
+    """Return whether the words `before` end with `-m` or `-k`, whose value is no test.
+
+    `storage` is a suite, and after `-m` a mark.
+    """
+    return bool(before) and before[-1] in ("-m", "-k")
 
 
-def _in_project(word: str, here: Path, home: Path) -> str:
+def _relative_to_project(word: str, here: Path, home: Path) -> str:
+    """Return `word` relative to the project `home` if it names a file there; else unchanged."""
     name, colons, rest = word.partition("::")
     path = Path(os.path.normpath(here / name))
     if name and os.path.lexists(path) and path.is_relative_to(home):

@@ -81,7 +81,7 @@ class Worker:
             self._why = str(excinfo.value)
 
     def pytest_sessionfinish(self, session: pytest.Session, exitstatus: int) -> None:
-        """Report the folder's facts. A worker that cannot go on ends the whole run with its reason.
+        """Send the run's facts to the controller; end the whole run if this worker cannot go on.
 
         pytest-xdist would replace a worker with pytest's status of an interrupt, and fail for one
         that leaves tests.
@@ -114,7 +114,7 @@ def has_ssh_workers(config: pytest.Config) -> bool:
     """Return whether a run of Quorate has workers on other machines."""
     specs = config.getoption("tx", None) or ()
     is_ours = any_given(config) or config.rootpath == CHECKOUT or is_named(config)
-    return is_ours and not config.getoption("collectonly") and any("ssh=" in one for one in specs)
+    return is_ours and not config.getoption("collectonly") and any("ssh=" in spec for spec in specs)
 
 
 def _new_folder(reports: Path) -> Path:
