@@ -91,6 +91,7 @@ class Allowable(ShellFault):
         nodes, command = self.reverting_nodes(target), self.commands(target).revert
 
         def revert() -> bool:
+            """Return whether any of the nodes has run the revert."""
             return any(succeeds(target, node, command) for node in nodes)
 
         if not (self.LEAVES and revert()):
@@ -223,6 +224,7 @@ class CutLink(Allowable, NodeFault):
 
     @property
     def may_be_fenced(self) -> tuple[Node, ...]:
+        """The nodes that the cut parts from the others."""
         return self.parted
 
     @property
@@ -281,6 +283,7 @@ class PowerCut(Allowable, power.PowerOff):
 
     @property
     def needs_proved_devices(self) -> bool:
+        """True: a device that switches off the wrong node could start a double fencing."""
         return True
 
     def inject(self, target: Target) -> None:

@@ -40,6 +40,7 @@ def look(shell: Shell, nodes: Iterable[Node]) -> Present:
     """Return the presence of each of `nodes` that answers over SSH, by the node's name."""
 
     def ask(node: Node) -> Presence | None:
+        """Return the presence of `node`, or None if it is silent."""
         try:
             boot, states, view = shell.run(node, QUERY, deadline=DEADLINE).stdout.split("\n", 2)
         except Unreachable:

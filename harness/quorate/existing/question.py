@@ -45,6 +45,7 @@ def settled_forecast(target: ExistingCluster, fault: Allowable, first: Aftermath
     answers, within_s = [first], monitors_s(target)
 
     def ask() -> list[str]:
+        """Make a new forecast, and return the texts of its harms that come from scores."""
         answers.append(forecast(target, fault))
         return [harm.text for harm in harms(target, answers[-1]) if harm.kind in PLACEMENT_HARMS]
 
@@ -87,6 +88,7 @@ def harms(target: ExistingCluster, answer: Aftermath) -> list[Harm]:
             relevant.append(harm)
 
     def rank(harm: Harm) -> int:
+        """Return the place of `harm` in the order; those that no score causes come first."""
         return PLACEMENT_HARMS.index(harm.kind) if harm.kind in PLACEMENT_HARMS else -1
 
     return sorted(relevant, key=rank)

@@ -219,7 +219,7 @@ class Restore:
     def _move_commands(
         self, away: dict[str, str], now: dict[str, str]
     ) -> tuple[list[str], list[str]]:
-        """Return the commands that move some resources, and those that clear their constraints."""
+        """Return the commands that move each service to its node in `away`, and the clean-up."""
         site = self._target.site
         steps = [("--move", name, node) for name, node in away.items()]
         # A move is no stronger than an infinite stickiness.
@@ -266,7 +266,7 @@ class Restore:
 
 
 def in_words(report: list[str]) -> str:
-    """Return a report without its commands."""
+    """Return the lines of `Restore.report` as one text, without the commands."""
     differences = (line.removeprefix("  # ") for line in report if line.startswith("  # "))
     return " ".join([report[0], *differences])
 

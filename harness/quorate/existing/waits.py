@@ -50,6 +50,7 @@ class WatchedCluster(Cluster):
         firewall_s = lab_time.now_s() + 2 * QUIET_S
 
         def why(status: ClusterStatus) -> str | None:
+            """Return why the wait is hopeless in `status`, or None."""
             reason = outlook.impossible(status)
             if condition.of_clients and not reason and lab_time.now_s() > firewall_s:
                 return firewall_hiding_a_service(self.target, status.view)
