@@ -13,7 +13,15 @@ from .hosts import Refusal
 HERE = Path(__file__).resolve().parent
 SOURCE = HERE.parents[2] if HERE.with_name("safe").is_dir() else HERE / "quorate-safe"
 """Where the code of quorate-safe is: in Quorate's package, or in the archive of a node's copy."""
-START = f"import sys; sys.path[0] = {str(SOURCE)!r}; import quorate.programs.safe.__main__"
+START = f"""
+import sys
+sys.path[0] = {str(SOURCE)!r}
+import types
+sys.modules["quorate"] = types.ModuleType("quorate")
+sys.modules["quorate"].__path__ = [{str(SOURCE / "quorate")!r}]
+import quorate.programs.safe.__main__
+"""
+"""Starts quorate-safe without Quorate's own `__init__.py`, which a node's Python cannot read."""
 
 
 def require_harmless(vm: str, without: Element) -> None:
