@@ -37,6 +37,8 @@ class Claim:
     test: Candidate | None = None
     """The test that can prove it."""
     why_no_test: str = "its test has not run"
+    follows: tuple[str, ...] = ()
+    """The rules from which its finding follows. A failure for one of them is one for this too."""
 
 
 @dataclass(frozen=True)
@@ -65,11 +67,11 @@ class Proving:
         """Give each of `fixes` the best of `tests`, and each finding that goes with them too."""
         severities = {finding.rule.name: finding.rule.severity for finding in difference.gone}
         fixed = {fix.rule for fix in fixes}
-        followers = dict.fromkeys(
-            Fix(finding.rule.name, WITH_THE_CHANGE)
+        followers = {
+            finding.rule.name: Fix(finding.rule.name, WITH_THE_CHANGE, follows=finding.fix.follows)
             for finding in difference.gone
             if finding.rule.proved_by and finding.rule.name not in fixed
-        )
+        }
         claims = [
             Claim(
                 fix.rule,
@@ -78,8 +80,9 @@ class Proving:
                 RULES[fix.rule].is_race,
                 best_test(fix, tests, plan),
                 why_no_test,
+                fix.follows,
             )
-            for fix in (*fixes, *followers)
+            for fix in (*fixes, *followers.values())
         ]
         return cls(claims, fixes)
 
@@ -184,7 +187,7 @@ def _judge_claim(claim: Claim, test: str, results: Results) -> tuple[ProofState,
         runs = f"{len(after)} of the {RUNS_FOR_A_RACE} runs"
         return ProofState.UNPROVED, f"has passed {runs} that a race needs"
     causes = [rule for result in before for rule in _rules_broken_for(result)]
-    if claim.rule in causes:
+    if {claim.rule, *claim.follows} & {*causes}:
         return ProofState.PROVED, "turned green: it passes, and failed for this mistake before"
     return ProofState.UNPROVED, _why_not_proved(test, causes, results)
 

@@ -23,8 +23,8 @@ from quorate.signals import signals_interrupt
 LOOK_S = 2.0
 """Seconds between two looks for new results."""
 ANNOUNCEMENTS = {
-    Purpose.EXPLAIN_FAILURE: "A test has failed with the change, so it now runs without it.",
-    Purpose.DECIDE_ON_OLD: "The cluster without the change runs what the answer needs of it.",
+    Purpose.EXPLAIN_FAILURE: "A test has failed with the change, so it now runs on the old cluster.",
+    Purpose.DECIDE_ON_OLD: "The old cluster now runs the written steps, or tests to compare with.",
     Purpose.RULE_OUT_CHANCE: "A difference may be chance, so its test runs again.",
 }
 
