@@ -22,8 +22,9 @@ from quorate.signals import signals_interrupt
 
 LOOK_S = 2.0
 """Seconds between two looks for new results."""
+LABELS = {Side.CHANGED: "new cluster: ", Side.UNCHANGED: "old cluster: "}
 ANNOUNCEMENTS = {
-    Purpose.EXPLAIN_FAILURE: "A test has failed with the change, so it now runs on the old cluster.",
+    Purpose.EXPLAIN_FAILURE: "A test has failed with the change, so the old cluster runs it too.",
     Purpose.DECIDE_ON_OLD: "The old cluster now runs the written steps, or tests to compare with.",
     Purpose.RULE_OUT_CHANCE: "A difference may be chance, so its test runs again.",
 }
@@ -168,6 +169,7 @@ class Running:
             fixes=self.steps_folder if side is Side.UNCHANGED else "",
             run=str(folder),
             seconds={run.test: self.durations.of_tests([run]) for run in runs},
+            label=LABELS[side] if self.labs.count > 1 else "",
             later_s=later_s,
         )
         options = [*self.labs.options(workers), *self._ending_options(runs, later)]

@@ -159,13 +159,13 @@ def show_progress(config: pytest.Config) -> None:
     descriptor before, and lets pytest write to the copy as well, to keep the output in order.
     """
     output = config.pluginmanager.get_plugin("terminalreporter")
-    if worker_input := getattr(
-        config, "workerinput", None
-    ):  # pytest-xdist passes on only its stderr
+    worker_input = getattr(config, "workerinput", None)
+    reporter.prefix = request_of(config).label
+    if worker_input:  # pytest-xdist passes on only a worker's stderr
         screen = lasting_screen(os.dup(2))
         config.add_cleanup(screen.close)
         reporter.console = Console(file=screen, highlight=False, force_terminal=False)
-        reporter.prefix = f"{worker_input['workerid']}: "
+        reporter.prefix += f"{worker_input['workerid']}: "
     if worker_input or output is None:
         return
     terminal = config.get_terminal_writer()

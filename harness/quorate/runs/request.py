@@ -34,6 +34,8 @@ class RunRequest:
     """The folder of the run, if a gate reads the results there while they come."""
     seconds: Mapping[str, float] = field(default_factory=dict)
     """How long the gate has said that each chosen test takes."""
+    label: str = ""
+    """What stands before each line of progress, while the labs of both sides run at once."""
     later_s: float = 0
     """How long the gate is likely to go on after this process."""
 
