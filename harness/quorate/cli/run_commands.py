@@ -29,7 +29,7 @@ from quorate.runs.store import (
     correct,
     judged_anew,
     judged_tests,
-    other_version,
+    why_format_unsupported,
 )
 from quorate.runs.test_file import missing_shards, read_selection
 
@@ -49,7 +49,7 @@ def judge_again(run: Run = LATEST, as_json: Json = False) -> None:
     check_run(run)
     tests = {}
     for name, folder in judged_tests(run).items():
-        verdict, other = correct(folder) or judged_anew(folder), other_version(folder)
+        verdict, other = correct(folder) or judged_anew(folder), why_format_unsupported(folder)
         lines = changes(folder, verdict)
         tests[name] = {"judged": as_stored(verdict), "differences": lines}
         if not as_json:
@@ -130,6 +130,7 @@ def _show_lines(results: list[Result], *, several: bool) -> None:
 
 
 def _show_table(results: list[Result], *, several: bool) -> None:
+    """Print the table of `results`, and below it the reasons of each that has some."""
     Console(width=WIDTH).print(join_tables(results))
     for result in results:
         if lines := [*leading(result.judged, result.folder), *reasons(result.judged)]:
@@ -137,6 +138,7 @@ def _show_table(results: list[Result], *, several: bool) -> None:
 
 
 def _title(result: Result, *, several: bool) -> str:
+    """Return the test of `result`, with the name of its run if there are `several`."""
     return f"{result.test} in {result.run}" if several else result.test
 
 

@@ -20,7 +20,14 @@ from quorate.record.timeline import Damaged, Record, read
 from quorate.report.bars import Lanes
 from quorate.report.lanes import lanes
 from quorate.report.story import story
-from quorate.runs.store import CORRECTED, TIMELINE, NoVerdict, correct, other_version, read_verdict
+from quorate.runs.store import (
+    CORRECTED,
+    TIMELINE,
+    NoVerdict,
+    correct,
+    read_verdict,
+    why_format_unsupported,
+)
 
 SUMMARY = "summary.json"
 PACKAGE = Path(__file__).parents[1]
@@ -59,7 +66,7 @@ def summary_of(test: Path, *, with_verdict: bool = False) -> Recorded:
         is_current = (stored.digest, stored.made_by) == (digest, _code_digest())
         if is_current and (stored.verdict or not with_verdict):
             return stored
-    if other := other_version(test):
+    if other := why_format_unsupported(test):
         return Recorded(problem=other, digest=digest)
     try:
         record = read(test / TIMELINE)

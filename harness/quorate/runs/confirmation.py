@@ -9,16 +9,19 @@ PREFIX = "confirm-"
 
 
 def how_often(test: Path) -> str:
-    """Return `failed 1 of 3` for the folder of a failed test, or "" if it ran only once."""
-    further = [_verdict(folder) for folder in test.glob(f"{PREFIX}*")]
-    if not further:
+    """Return how often the failed test in the folder `test` failed: `failed 1 of 3`, or ""."""
+    further_verdicts = [_verdict_or_invalid(folder) for folder in test.glob(f"{PREFIX}*")]
+    if not further_verdicts:  # it ran only once
         return ""
-    invalid = further.count(Verdict.INVALID)
-    failed = f"failed {1 + further.count(Verdict.FAIL)} of {1 + len(further) - invalid}"
-    return f"{failed}, {invalid} more invalid" if invalid else failed
+    invalid = further_verdicts.count(Verdict.INVALID)
+    failed = 1 + further_verdicts.count(Verdict.FAIL)
+    valid = 1 + len(further_verdicts) - invalid
+    text = f"failed {failed} of {valid}"
+    return f"{text}, {invalid} more invalid" if invalid else text
 
 
-def _verdict(folder: Path) -> Verdict:
+def _verdict_or_invalid(folder: Path) -> Verdict:
+    """Return the verdict that is stored in `folder`, or INVALID if none can be read."""
     try:
         return read_verdict(folder).verdict
     except NoVerdict:

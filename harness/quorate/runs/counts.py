@@ -41,7 +41,7 @@ class Unanswered(NamedTuple):
 
     @property
     def message(self) -> str:
-        """As `NOT RUN: the run ended before its result`."""
+        """The outcome with its reason, as `NOT RUN: the run ended before its result`."""
         return f"{self.outcome.upper()}: {self.why}"
 
 
@@ -64,7 +64,9 @@ class Counts:
         )
         ended = "the run ended before its result"
         self.not_run = self._count_once(Missing(test, ended) for test in selected.values())
-        left_out = (test for selection in selections for test in _left_out(selection, missing))
+        left_out = (
+            test for selection in selections for test in _left_out_tests(selection, missing)
+        )
         self.left_out = self._count_once(left_out)
         """Those that no run has selected. They are no part of `total`."""
         unnamed = (test for selection in selections for test in selection.unnamed)
@@ -90,8 +92,8 @@ class Counts:
     def verdict(self) -> Verdict:
         """The worst verdict. A run that ended before its last test is no pass."""
         is_whole = self.verdicts and not self.not_run and not self.empty
-        whole = Verdict.PASS if is_whole else Verdict.INVALID
-        return min([whole, *self.verdicts.values()], key=WORST.index)
+        best_possible = Verdict.PASS if is_whole else Verdict.INVALID
+        return min([best_possible, *self.verdicts.values()], key=WORST.index)
 
     @property
     def sentence(self) -> str:
@@ -110,11 +112,14 @@ class Counts:
                 yield Unanswered(result.test, Verdict.INVALID, why)
 
 
-def _left_out(selection: Selection, missing: Sequence[str]) -> Iterator[Missing]:
+def _left_out_tests(selection: Selection, missing: Sequence[str]) -> Iterator[Missing]:
+    """Yield the tests that `selection` left out, each with the option or `missing` shard."""
     shard = "" if missing else selection.shard
     options = {"-m": selection.mark, "-k": selection.keyword, "--shard": shard}
     given = " ".join(f'{option} "{value}"' for option, value in options.items() if value)
-    reasons = [f"in the missing {' or '.join(missing)}"] if missing and selection.shard else []
+    reasons = []
+    if missing and selection.shard:
+        reasons.append(f"in the missing {' or '.join(missing)}")
     if given or not reasons:
         reasons.append(f"left out by {given or 'an option'}")
     return (Missing(test, ", or ".join(reasons)) for test in selection.left_out)

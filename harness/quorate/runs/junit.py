@@ -66,7 +66,11 @@ def cases(run: Path) -> list[Case]:
     """
     file = run / "junit.xml"
     try:
-        return [*_cases(run.absolute(), file.read_bytes())] if file.exists() else _noted_cases(run)
+        return (
+            [*_parse_cached(run.absolute(), file.read_bytes())]
+            if file.exists()
+            else _noted_cases(run)
+        )
     except (etree.XMLSyntaxError, ValueError, OSError) as error:
         raise InputError(f"{file}: damaged: {error}; delete it to see the verdicts") from None
 
@@ -83,9 +87,12 @@ def _noted_cases(run: Path) -> list[Case]:
 
 
 @lru_cache(maxsize=2)
-def _cases(run: Path, content: bytes) -> list[Case]:
-    """The verdicts, the durations and the skipped tests of a run each ask for them."""
-    return _joined(_read(content, _ids(run)))
+def _parse_cached(run: Path, content: bytes) -> list[Case]:
+    """Return the tests in `content`, which is the junit.xml of `run`.
+
+    The verdicts, the durations and the skipped tests of a run each need this, so it is cached.
+    """
+    return _join_teardowns(_parse_cases(content, _test_ids(run)))
 
 
 class Outline(NamedTuple):
@@ -97,7 +104,7 @@ class Outline(NamedTuple):
 
 
 def outline(run: Path) -> Outline:
-    """Return which tests the junit.xml of `run` has, much sooner than `cases`.
+    """Return only the names of the tests in the junit.xml of `run`, much sooner than `cases`.
 
     A missing or damaged file has none.
     """
@@ -109,9 +116,9 @@ def outline(run: Path) -> Outline:
     for case in tree.iterfind(".//testcase[@name]"):
         name = folder_name(f"{case.get('classname')}.{case.get('name')}")
         skip = case.find("skipped")
-        if skip is None or tolerated(_first_line(skip)) or case.find("failure") is not None:
+        if skip is None or tolerated(_first_message_line(skip)) or case.find("failure") is not None:
             tests.with_result.add(name)
-        elif not _first_line(skip).startswith(f"{NOT_RUN.upper()}: "):
+        elif not _first_message_line(skip).startswith(f"{NOT_RUN.upper()}: "):
             tests.skipped.add(name)
     return tests
 
@@ -126,7 +133,7 @@ def durations(run: Path) -> list[Case]:
 
 
 def summary(observed: Iterable[Case]) -> Iterator[str]:
-    """Yield the harness's share of the whole, and the slowest tests."""
+    """Yield the lines on the durations of the `observed` tests: the sum, and the slowest."""
     ordered = sorted(observed, key=lambda case: case.whole_s, reverse=True)
     whole_s = sum(case.whole_s for case in ordered)
     if not whole_s:
@@ -141,9 +148,10 @@ def summary(observed: Iterable[Case]) -> Iterator[str]:
 
 
 def correct(file: Path, statements: Mapping[str, str] | None = None) -> None:
-    """Let each message be the reason alone: for a failed test its statement, given by its id.
+    """Rewrite the messages in the junit.xml `file`, so that each is only the reason.
 
-    pytest puts `failed on setup with "…"` around the reason of an invalid test.
+    A failed test gets its text of `statements`, which are by the test's id. pytest puts
+    `failed on setup with "…"` around the reason of an invalid test.
     """
     tree = etree.fromstring(file.read_bytes())  # lxml would take a path for a URL
     by_name = {junit_name(test): text for test, text in (statements or {}).items()}
@@ -158,12 +166,15 @@ def correct(file: Path, statements: Mapping[str, str] | None = None) -> None:
 
 
 def tolerated(reason: str) -> Verdict | None:
-    """Return the verdict with which the `reason` of an xfail begins, which JUnit calls skipped."""
+    """Return LIMIT or ACCEPTED if the `reason` of a skip begins with that word, else None.
+
+    Such a test is an xfail, which JUnit calls skipped.
+    """
     word = reason.partition(": ")[0]
     return Verdict(word.lower()) if word in ("LIMIT", "ACCEPTED") else None
 
 
-def _joined(written: Iterable[Case]) -> list[Case]:
+def _join_teardowns(written: Iterable[Case]) -> list[Case]:
     """Join the two cases that pytest writes for a test that failed before its teardown did."""
     joined: list[Case] = []
     for case in written:
@@ -175,14 +186,15 @@ def _joined(written: Iterable[Case]) -> list[Case]:
     return joined
 
 
-def _read(content: bytes, ids: Mapping[str, str]) -> Iterator[Case]:
+def _parse_cases(content: bytes, ids: Mapping[str, str]) -> Iterator[Case]:
+    """Yield a case for each attempt in the junit.xml `content`. `ids` is from `_test_ids`."""
     # For a test that was interrupted, pytest writes a case without a name and without a failure.
     for case in etree.fromstring(content).iterfind(".//testcase[@name]"):
         name = f"{case.get('classname')}.{case.get('name')}"
         unknown = folder_name(f"{case.get('classname')}.py.{case.get('name')}")
         test = ids.get(folder_name(name), unknown)
         for attempt in case.iterfind(ATTEMPT):
-            result = unjudged(_first_line(attempt))
+            result = unjudged(_first_message_line(attempt))
             yield Case(test, *_times_s(attempt), result, runs_again=True)
         properties = _properties(case)
         # The test of a lost worker has no teardown, in which pytest would write its properties.
@@ -190,13 +202,13 @@ def _read(content: bytes, ids: Mapping[str, str]) -> Iterator[Case]:
             element.get("message", "").startswith(PREFIX) for element in case.iter("skipped")
         )
         invalid = was_lost or INVALID in properties.items()
-        skip = "".join(map(_first_line, case.iterfind("skipped")))
+        skip = "".join(map(_first_message_line, case.iterfind("skipped")))
         if skip.startswith(f"{NOT_RUN.upper()}: "):
             continue
         yield Case(
             test,
             *_times_s(case),
-            result=_result(case, invalid=invalid),
+            result=_pytest_result(case, invalid=invalid),
             runs_again=invalid and case.find("skipped") is not None,
             skipped="" if tolerated(skip) else skip,
             judged_in=properties.get("judged_in") or "",
@@ -204,6 +216,7 @@ def _read(content: bytes, ids: Mapping[str, str]) -> Iterator[Case]:
 
 
 def _properties(case: etree._Element) -> dict[str | None, str | None]:
+    """Return the properties of the element `case`, by their names."""
     return {
         element.get("name"): element.get("value")
         for element in case.iterfind("properties/property")
@@ -211,11 +224,12 @@ def _properties(case: etree._Element) -> dict[str | None, str | None]:
 
 
 def _times_s(case: etree._Element) -> tuple[float, float | None]:
+    """Return the seconds of `case` in all, and those in which the cluster was observed."""
     cluster_s = _properties(case).get(CLUSTER_S)
     return float(case.get("time") or 0), None if cluster_s is None else float(cluster_s)
 
 
-def _ids(run: Path) -> dict[str, str]:
+def _test_ids(run: Path) -> dict[str, str]:
     """Return the id of each test of a run, by its class and name in junit.xml.
 
     There, the file of a test has no suffix: `suites.failover.test_move.test_guest_moves[web]`.
@@ -234,18 +248,20 @@ def junit_name(test: str) -> str:
     return folder_name(test).replace(".py.", ".", 1)
 
 
-def _result(case: etree._Element, *, invalid: bool) -> Judgement | None:
+def _pytest_result(case: etree._Element, *, invalid: bool) -> Judgement | None:
+    """Return pytest's result in the element `case` as a judgement; None for a skipped test."""
     if (failure := case.find("failure")) is not None:
-        why = Finding(rule="expected", facts={"reason": _first_line(failure)})
+        why = Finding(rule="expected", facts={"reason": _first_message_line(failure)})
         return Judgement(verdict=Verdict.FAIL, broken=(why,))
     if (error := case.find("error")) is not None:
-        return unjudged(_first_line(error))
+        return unjudged(_first_message_line(error))
     if (skipped := case.find("skipped")) is None:
         return Judgement(verdict=Verdict.PASS)
-    if verdict := tolerated(_first_line(skipped)):
+    if verdict := tolerated(_first_message_line(skipped)):
         return Judgement(verdict=verdict)
-    return unjudged(_first_line(skipped)) if invalid else None
+    return unjudged(_first_message_line(skipped)) if invalid else None
 
 
-def _first_line(problem: etree._Element) -> str:
+def _first_message_line(problem: etree._Element) -> str:
+    """Return the first line of the message of `problem`: a failure, an error or a skip."""
     return (problem.get("message") or "no reason").splitlines()[0].removeprefix(PREFIX)

@@ -10,18 +10,22 @@ MOMENTS = ("from_s", "until_s", "at_s", "confirmed_s")
 
 
 def from_fault(judged: Judgement, finding: Finding) -> Finding:
-    """Return a finding of a test with its times counted from the first fault."""
+    """Return `finding` with its times counted from the first fault of the test `judged`."""
     return counted_from(judged.fault_s or 0, finding)
 
 
 def counted_from(zero_s: float, finding: Finding) -> Finding:
-    """Return a finding with its times counted from a moment of its record."""
+    """Return `finding` with its times counted from `zero_s`, a moment of its record."""
 
     def shifted(values: Mapping[str, object]) -> dict[str, float]:
-        moments = ((name, values.get(name)) for name in MOMENTS)
-        return {name: s - zero_s for name, s in moments if isinstance(s, float)}
+        """Return the moments among `values`, counted from `zero_s`."""
+        moments = {}
+        for name in MOMENTS:
+            at_s = values.get(name)
+            if isinstance(at_s, float):
+                moments[name] = at_s - zero_s
+        return moments
 
     facts = {**finding.facts, **shifted(finding.facts)}
-    return finding.model_copy(
-        update={**shifted(finding.model_dump(include={*MOMENTS})), "facts": facts}
-    )
+    fields = shifted(finding.model_dump(include=set(MOMENTS)))
+    return finding.model_copy(update={**fields, "facts": facts})

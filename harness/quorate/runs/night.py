@@ -26,6 +26,7 @@ WEEK = timedelta(days=6, hours=12)
 
 
 def _now() -> datetime:
+    """Return the present time in this machine's zone."""
     return datetime.now().astimezone()
 
 
@@ -52,15 +53,15 @@ class Night(BaseModel, frozen=True):
     """Its table, without the rows of tests that are not worse."""
 
     def but(self, **fields: object) -> Self:
-        """Return a copy with other values."""
+        """Return a copy of this night with other values for `fields`."""
         return self.model_copy(update=fields)
 
     def write(self, folder: Path) -> None:
-        """Write its file into a run, or into reports/."""
+        """Write this night as night.json into `folder`, which is a run or reports/."""
         write_text(folder / NIGHT, self.model_dump_json(indent=1) + "\n")
 
     def write_to_runs(self, reports: Path) -> None:
-        """Write its file into each of its runs."""
+        """Write night.json anew in each run of this night below `reports`."""
         for run in nights(reports).get(self.began, []):
             self.write(run)
 
@@ -89,12 +90,12 @@ class Accepted(BaseModel):
 
 
 def night_of(folder: Path) -> Night | None:
-    """Return the night of a run, or the one under way in reports/."""
-    return _read(Night, folder / NIGHT)
+    """Read the night.json of `folder`: a run's night, or in reports/ the one under way."""
+    return _read_or_none(Night, folder / NIGHT)
 
 
 def begin(reports: Path, arguments: list[str]) -> Night:
-    """Continue the interrupted night if it had the same arguments, or else begin a new one."""
+    """Return the interrupted night if it had the same `arguments`, or else begin a new one."""
     night, last = Night(arguments=arguments), night_of(reports)
     if last and last.arguments == arguments and night.began - last.began < LONGEST:
         night = last.but(proves=False, cluster=_cluster_of(reports, last))
@@ -104,14 +105,18 @@ def begin(reports: Path, arguments: list[str]) -> Night:
 
 def _cluster_of(reports: Path, night: Night) -> str:
     """Return the cluster on which a night has begun its tests; "" if it has begun none."""
-    own = [one for one in all_runs(reports).values() if one.began == night.began and not one.proves]
-    return own[-1].cluster if own else ""
+    for night_of_run in reversed(all_runs(reports).values()):
+        if night_of_run.began == night.began and not night_of_run.proves:
+            return night_of_run.cluster
+    return ""
 
 
 def all_runs(reports: Path) -> dict[Path, Night]:
     """Return the night of each run that has one, the oldest first."""
-    found = {run: night for run in _with_file(reports, NIGHT) if (night := night_of(run))}
-    return dict(sorted(found.items(), key=lambda one: one[1].began))
+    night_by_run = {
+        run: night for run in _runs_with_file(reports, NIGHT) if (night := night_of(run))
+    }
+    return dict(sorted(night_by_run.items(), key=lambda pair: pair[1].began))
 
 
 def runs_on(reports: Path, cluster: str) -> list[Path]:
@@ -121,12 +126,13 @@ def runs_on(reports: Path, cluster: str) -> list[Path]:
 
 def last_good(reports: Path, before: datetime | None = None) -> Night | None:
     """Return the last night that was good, or that a person has accepted."""
-    good = [
-        night
-        for run, night in all_runs(reports).items()
-        if (night.is_good or acceptance(run)) and night.cluster and not night.proves
-    ]
-    return next((one for one in reversed(good) if before is None or one.began < before), None)
+    for run, night in reversed(all_runs(reports).items()):
+        is_good = night.is_good or acceptance(run)
+        is_in_history = night.cluster and not night.proves
+        is_early_enough = before is None or night.began < before
+        if is_good and is_in_history and is_early_enough:
+            return night
+    return None
 
 
 def limits_after(reports: Path, good: Night) -> str:
@@ -142,15 +148,15 @@ def begun(run: Path) -> datetime:
 
 def nights(reports: Path, *, proves: bool = False) -> dict[datetime, list[Path]]:
     """Return the runs of each night, by its beginning, the oldest first."""
-    found: dict[datetime, list[Path]] = {}
+    runs_by_night: dict[datetime, list[Path]] = {}
     for run, night in all_runs(reports).items():
         if night.proves is proves:
-            found.setdefault(night.began, []).append(run)
-    return found
+            runs_by_night.setdefault(night.began, []).append(run)
+    return runs_by_night
 
 
 def is_of_this_week(stamp: Path) -> bool:
-    """Return whether a file was touched in one of the last six nights."""
+    """Return whether the file `stamp` was touched in one of the last six nights."""
     return stamp.exists() and _now().timestamp() - stamp.stat().st_mtime < WEEK.total_seconds()
 
 
@@ -161,41 +167,49 @@ def accept(run: Path, terms: Accepted | None = None) -> None:
 
 def accepted(reports: Path) -> list[Path]:
     """Return the accepted runs, in the order in which they were accepted."""
-    return sorted(filter(acceptance, _with_file(reports, ACCEPTED)), key=_accepted_at)
+    return sorted(filter(acceptance, _runs_with_file(reports, ACCEPTED)), key=_accepted_at)
 
 
 def acceptance(run: Path) -> Accepted | None:
     """Return who has accepted `run`, and why."""
-    return _read(Accepted, run / ACCEPTED)
+    return _read_or_none(Accepted, run / ACCEPTED)
 
 
 def _accepted_at(run: Path) -> datetime:
+    """Return when `run` was accepted; now, if its accepted.json cannot be read."""
     return (acceptance(run) or Accepted(by="")).at
 
 
 def damaged(reports: Path) -> Iterator[Path]:
     """Yield each night.json and accepted.json of a run that cannot be read."""
     for name, read in ((NIGHT, night_of), (ACCEPTED, acceptance)):
-        yield from (run / name for run in _with_file(reports, name) if not read(run))
+        yield from (run / name for run in _runs_with_file(reports, name) if not read(run))
 
 
 def remove_old(reports: Path, keep: int) -> None:
     """Remove the runs of all nights but the last `keep`, the accepted and the last good one."""
-    tested, spared = nights(reports), _with_file(reports, ACCEPTED)
-    spared += tested[good.began] if (good := last_good(reports)) else []
-    for oldest in [*tested][-keep:][:1]:
-        for began, runs in (*tested.items(), *nights(reports, proves=True).items()):
-            for run in runs:
-                if began < oldest and run not in spared:
-                    shutil.rmtree(run)
+    tested, spared = nights(reports), _runs_with_file(reports, ACCEPTED)
+    if good := last_good(reports):
+        spared += tested[good.began]
+    last_nights = list(tested)[-keep:]
+    if not last_nights:
+        return
+    for began, runs in (*tested.items(), *nights(reports, proves=True).items()):
+        for run in runs:
+            if began < last_nights[0] and run not in spared:
+                shutil.rmtree(run)
 
 
-def _with_file(reports: Path, name: str) -> list[Path]:
-    """Return the runs that have a file. A link, such as `latest`, may lead anywhere."""
+def _runs_with_file(reports: Path, name: str) -> list[Path]:
+    """Return the runs in `reports` that have the file `name`, but no links to runs.
+
+    A link, such as `latest`, may lead anywhere.
+    """
     return sorted(file.parent for file in reports.glob(f"*/{name}") if not file.parent.is_symlink())
 
 
-def _read[Model: BaseModel](model: type[Model], file: Path) -> Model | None:
+def _read_or_none[Model: BaseModel](model: type[Model], file: Path) -> Model | None:
+    """Return the JSON in `file` as a `model`, or None if the file is missing or damaged."""
     try:
         return model.model_validate_json(file.read_bytes())
     except OSError, ValidationError:

@@ -97,7 +97,7 @@ class _First(Stored):
 
 
 def read_judgement(content: bytes) -> Judgement:
-    """Read a stored verdict of this release or of an earlier one.
+    """Parse `content`, a stored verdict of this release or of an earlier one.
 
     Raises:
         ValidationError: it is damaged.
@@ -113,28 +113,32 @@ def read_judgement(content: bytes) -> Judgement:
     if isinstance(keys, dict) and "unfit" in keys:
         old = _Third.model_validate_json(content)
         return _with_gaps(
-            _of_third(old), (_Gap(finding=finding) for finding in _findings(old.gaps))
+            _from_format_3(old), (_Gap(finding=finding) for finding in _parse_findings(old.gaps))
         )
     if isinstance(keys, dict) and "reasons" in keys:
-        return _of_first(_First.model_validate_json(content))
+        return _from_format_1(_First.model_validate_json(content))
     return Judgement.model_validate_json(content)
 
 
 def _with_gaps(judged: Judgement, gaps: Iterable[_Gap]) -> Judgement:
     """Return `judged` with the verdicts of its gaps, as far as they are known without a record."""
-    breaches = tuple(breach for breach in map(_breach, gaps) if breach.verdict is not Verdict.PASS)
+    breaches = tuple(
+        breach for breach in map(_breach_of_gap, gaps) if breach.verdict is not Verdict.PASS
+    )
     broken = [finding for finding in judged.broken if finding.rule != "gap_closed"]
     has_closed = judged.verdict is Verdict.FAIL and judged.broken and not broken
     verdicts = [Verdict.PASS if has_closed else judged.verdict]
     verdicts += (breach.verdict for breach in breaches)
     broken += (breach.finding for breach in breaches if breach.verdict is Verdict.FAIL)
-    worst = judged.verdict if judged.verdict is Verdict.INVALID else min(verdicts, key=WORST.index)
+    is_invalid = judged.verdict is Verdict.INVALID
+    worst = Verdict.INVALID if is_invalid else min(verdicts, key=WORST.index)
     return judged.model_copy(
         update={"verdict": worst, "broken": (*broken,), "breaches": breaches or judged.breaches}
     )
 
 
-def _breach(gap: _Gap) -> Breach:
+def _breach_of_gap(gap: _Gap) -> Breach:
+    """Return `gap` as a breach with the known cause that its words name, or else as accepted."""
     why = gap.why or str(gap.finding.facts.get("text"))
     causes = [cause for cause in TABLE if cause.why in why]
     causes.sort(key=lambda cause: (not gap.finding.is_of(*cause.rules.split()), bool(cause.faults)))
@@ -146,7 +150,8 @@ def _breach(gap: _Gap) -> Breach:
     return Breach(finding=gap.finding, verdict=Verdict.ACCEPTED, why=why, fix=gap.remedy, risk=risk)
 
 
-def _of_third(old: _Third) -> Judgement:
+def _from_format_3(old: _Third) -> Judgement:
+    """Convert `old`, a verdict of format 3, to a judgement of this release."""
     same_keys = (
         "verdict",
         "reads",
@@ -158,40 +163,43 @@ def _of_third(old: _Third) -> Judgement:
     )
     return Judgement(
         format=3,
-        broken=_findings(old.broken),
-        doubts=_doubts(old.unfit),
-        causes=_findings(old.causes),
+        broken=_parse_findings(old.broken),
+        doubts=_as_doubts(old.unfit),
+        causes=_parse_findings(old.causes),
         losses={**old.losses},
-        limits=tuple(map(_limit, old.limits)),
-        performance=tuple(_performance(level) for level in old.performance),
+        limits=tuple(map(_parse_limit, old.limits)),
+        performance=tuple(_convert_performance(level) for level in old.performance),
         **{name: getattr(old, name) for name in same_keys},
     )
 
 
-def _performance(old: _Performance) -> Performance:
+def _convert_performance(old: _Performance) -> Performance:
+    """Convert `old`, the figures under one fault in format 3, to those of this release."""
     same = {name: getattr(old, name) for name in type(old).model_fields if name != "gave"}
-    return Performance(gave=_findings(old.gave), **same)
+    return Performance(gave=_parse_findings(old.gave), **same)
 
 
-def _of_first(old: _First) -> Judgement:
+def _from_format_1(old: _First) -> Judgement:
+    """Convert `old`, a verdict of format 1, to a judgement of this release."""
     invalid = old.verdict is Verdict.INVALID
     return Judgement(
         format=1,
         verdict=old.verdict,
-        broken=() if invalid else _findings(old.reasons),
-        doubts=_doubts(old.reasons) if invalid else (),
+        broken=() if invalid else _parse_findings(old.reasons),
+        doubts=_as_doubts(old.reasons) if invalid else (),
         reads={
-            guest: _service(outages, old.phases.get(guest, ()))
+            guest: _convert_service(outages, old.phases.get(guest, ()))
             for guest, outages in old.outages.items()
         },
-        connections={guest: _service(outages) for guest, outages in old.refusals.items()},
-        echoes={guest: _service(outages) for guest, outages in old.silences.items()},
+        connections={guest: _convert_service(outages) for guest, outages in old.refusals.items()},
+        echoes={guest: _convert_service(outages) for guest, outages in old.silences.items()},
         acknowledged=old.acknowledged,
         losses={**old.losses},
     )
 
 
-def _service(longest: _Length | None, phases: Iterable[_Phase] = ()) -> Service:
+def _convert_service(longest: _Length | None, phases: Iterable[_Phase] = ()) -> Service:
+    """Return a service of format 1, which has only its `longest` outage and the `phases`."""
     outages = [Outage(after_s=None, **longest.model_dump())] if longest else []
     renamed = (phase.model_dump() for phase in phases)
     return Service(
@@ -200,25 +208,27 @@ def _service(longest: _Length | None, phases: Iterable[_Phase] = ()) -> Service:
     )
 
 
-def _findings(texts: Iterable[str]) -> tuple[Finding, ...]:
-    return tuple(map(_finding, texts))
+def _parse_findings(texts: Iterable[str]) -> tuple[Finding, ...]:
+    """Return each of the stored sentences `texts` as a finding."""
+    return tuple(map(_parse_finding, texts))
 
 
-def _finding(text: str) -> Finding:
-    """Return a sentence as a finding, with its rule and subject as far as they can be read."""
+def _parse_finding(text: str) -> Finding:
+    """Return the sentence `text` as a finding, with its rule and subject if they can be read."""
     if text.endswith(": missed") and LIMIT.match(text):
-        return Finding.model_validate(_limit(text).model_dump(exclude={"met"}))
+        return Finding.model_validate(_parse_limit(text).model_dump(exclude={"met"}))
     match = INVARIANT.match(text)
     known = {"rule": match["rule"], "subject": match["subject"]} if match else {"rule": "former"}
     return Finding(facts={"text": text}, **known)
 
 
-def _doubts(texts: Iterable[str]) -> tuple[Doubt, ...]:
+def _as_doubts(texts: Iterable[str]) -> tuple[Doubt, ...]:
+    """Return each of the stored sentences `texts` as a doubt that keeps its words."""
     return tuple(Doubt(rule="former", facts={"text": text}) for text in texts)
 
 
-def _limit(text: str) -> Measured:
-    """Return the line of an objective, with its figures if it has a time limit."""
+def _parse_limit(text: str) -> Measured:
+    """Parse `text`, the stored line of an objective. Only a time limit gives figures."""
     met = {"missed": False, "not measured": None}.get(text.rpartition(": ")[2], True)
     match = LIMIT.match(text)
     if match is None:

@@ -52,7 +52,7 @@ def selects_none(arguments: Sequence[str], request: RunRequest) -> bool:
 
 
 def not_run(tests: Sequence[str], runs: Sequence[Path]) -> list[str]:
-    """Return the tests that have no verdict in these runs, and were not skipped."""
+    """Return those of `tests` that have no verdict in `runs`, and were not skipped."""
     ended = {plain_name(test) for run in runs for test in (*verdicts(run), *skipped([run]))}
     return [test for test in tests if plain_name(test) not in ended]
 
@@ -69,7 +69,7 @@ def run_pytest(arguments: Sequence[str], *, cwd: Path | None = None) -> int:
 def run_module(
     module: str, arguments: Sequence[str], *, cwd: Path | None = None, within_s: float | None = None
 ) -> int:
-    """Run a module as `run_pytest` does. When its time is over, interrupt it."""
+    """Run `python -m module`, and return its exit status. After `within_s`, interrupt it."""
     with signals_interrupt():
         child = Child(module, arguments, cwd=cwd)
         try:
@@ -90,7 +90,7 @@ class Child:
     """
 
     def __init__(self, module: str, arguments: Sequence[str], *, cwd: Path | None = None) -> None:
-        """Start it, unless this process was interrupted."""
+        """Start `module` with `arguments`, unless this process was interrupted."""
         with_parent = WITH_PARENT if shutil.which(WITH_PARENT[0]) else ()
         self._leads_session = psutil.Process().terminal() is None and bool(with_parent)
         command = [*with_parent, sys.executable, "-m", module, *arguments]
@@ -98,28 +98,30 @@ class Child:
         self._process = subprocess.Popen(command, cwd=cwd, start_new_session=self._leads_session)
 
     def wait(self, within_s: float | None = None) -> int | None:
-        """Return its exit status, or None if it still runs after `within_s`."""
+        """Return the child's exit status, or None if it still runs after `within_s`."""
         try:
             return self._process.wait(within_s)
         except subprocess.TimeoutExpired:
             return None
 
     def pass_interrupt_on(self) -> None:
-        """Interrupt it after this process was interrupted, unless the terminal has done that."""
+        """Pass this process's interrupt on to the child, unless the terminal has done that."""
         if self._leads_session or received() in (signal.SIGTERM, signal.SIGHUP):
-            _signal(self._process.pid, _ending())
-        elif _ending() == signal.SIGTERM:  # harmless if Ctrl-C has reached the child too
+            _signal_tree(self._process.pid, _interrupting_signal())
+        elif (
+            _interrupting_signal() == signal.SIGTERM
+        ):  # harmless if Ctrl-C has reached the child too
             self._process.terminate()
 
     def stop(self) -> None:
-        """Interrupt it, and kill it if it has not cleaned up in time."""
-        _signal(self._process.pid, _ending())
+        """Interrupt the child, and kill it if it has not cleaned up within `CLEANING_S`."""
+        _signal_tree(self._process.pid, _interrupting_signal())
         if self.wait(CLEANING_S) is None:
-            _signal(self._process.pid, signal.SIGKILL)
+            _signal_tree(self._process.pid, signal.SIGKILL)
             self.wait()
 
 
-def _ending() -> signal.Signals:
+def _interrupting_signal() -> signal.Signals:
     """Return the signal that interrupts a child, which ignores what this process ignores.
 
     A shell lets a command that it starts with `&` ignore SIGINT.
@@ -127,8 +129,8 @@ def _ending() -> signal.Signals:
     return signal.SIGINT if signal.getsignal(signal.SIGTERM) is signal.SIG_IGN else signal.SIGTERM
 
 
-def _signal(pid: int, number: signal.Signals) -> None:
-    """Signal a process and its descendants, but not a lab: that has a session of its own."""
+def _signal_tree(pid: int, number: signal.Signals) -> None:
+    """Send a signal to `pid` and its descendants, but not to a lab: that has its own session."""
     processes = []
     with suppress(ProcessLookupError, psutil.NoSuchProcess):  # it has just ended
         first, session = psutil.Process(pid), os.getsid(pid)

@@ -25,16 +25,17 @@ def recount(file: Path, counts: Counts) -> None:
         suite.remove(case)
         if case.get("name"):  # an interrupted test has none
             name = folder_name(f"{case.get('classname')}.{case.get('name')}")
-            cases[name] = _joined(cases[name], case) if name in cases else case
+            cases[name] = _join_cases(cases[name], case) if name in cases else case
     for test in counts.without_answer():
-        _mark(cases.setdefault(junit_name(test.test), _new_case(test.test)), test)
+        _mark_unanswered(cases.setdefault(junit_name(test.test), _new_case(test.test)), test)
     suite.extend(cases.values())
     for total, part in TOTALS.items():
-        suite.set(total, str(sum(case.find(part) is not None for case in cases.values())))
+        counted_cases = [case for case in cases.values() if case.find(part) is not None]
+        suite.set(total, str(len(counted_cases)))
     write_bytes(file, etree.tostring(root, encoding="utf-8", xml_declaration=True))
 
 
-def _joined(earlier: etree._Element, later: etree._Element) -> etree._Element:
+def _join_cases(earlier: etree._Element, later: etree._Element) -> etree._Element:
     """Return one case for an invalid attempt and the next, or for a failure and its teardown."""
     if (skipped := earlier.find("skipped")) is not None:
         later.extend(earlier.findall(ATTEMPT))
@@ -51,13 +52,15 @@ def _joined(earlier: etree._Element, later: etree._Element) -> etree._Element:
 
 
 def _new_case(test: str) -> etree._Element:
+    """Return an empty `testcase` element for the test with the id `test`."""
     function, bracket, parameters = test.partition("[")
     *place, name = function.replace(".py::", "::", 1).replace("/", ".").split("::")
     name += bracket + parameters
     return etree.Element("testcase", classname=".".join(place), name=name, time="0")
 
 
-def _mark(case: etree._Element, test: Unanswered) -> None:
+def _mark_unanswered(case: etree._Element, test: Unanswered) -> None:
+    """Mark `case` as not run or invalid, as `test` says, unless it has an error or a failure."""
     if case.find("error") is None and case.find("failure") is None:
         for skipped in case.findall("skipped"):
             case.remove(skipped)

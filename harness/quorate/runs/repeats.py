@@ -34,12 +34,12 @@ def plain_name(test: str) -> str:
 
 
 def valid(verdicts: Iterable[Judgement]) -> list[Judgement]:
-    """Return the verdicts without the invalid ones: an unfit lab says nothing."""
+    """Return `verdicts` without the invalid ones: an unfit lab says nothing."""
     return [judged for judged in verdicts if judged.verdict is not Verdict.INVALID]
 
 
 def repeated(judged: Mapping[str, Judgement]) -> dict[str, list[Judgement]]:
-    """Group the valid verdicts by test."""
+    """Return the valid verdicts in `judged`, grouped by the name that repeats have in common."""
     groups: dict[str, list[Judgement]] = {}
     for name, verdict in judged.items():
         groups.setdefault(REPEAT.sub("", name), []).extend(valid([verdict]))
@@ -61,29 +61,31 @@ def measures(judged: Judgement) -> dict[str, Length]:
     Examples of names: `web reads: fault → fenced`, `alpha detection`.
     """
     kinds = {"reads": judged.reads, "writes": judged.writes}
-    detections = {f"{node} detection": Length(s) for node, s in judged.detections_s.items()}
-    return detections | {
-        f"{name} {kind}{what}": length
-        for kind, services in kinds.items()
-        for name, service in services.items()
-        for what, length in _lengths_of(service)
-    }
+    by_name = {}
+    for node, seconds in judged.detections_s.items():
+        by_name[f"{node} detection"] = Length(seconds)
+    for kind, services in kinds.items():
+        for name, service in services.items():
+            for suffix, length in _lengths_of(service):
+                by_name[f"{name} {kind}{suffix}"] = length
+    return by_name
 
 
 def _lengths_of(service: Service) -> Iterator[tuple[str, Length]]:
+    """Yield the longest outage of `service`, their sum and each phase, with a name's suffix."""
     outages = service.outages
     over = all(outage.over for outage in outages)
-    yield ", longest", Length(max((o.length_s for o in outages), default=0.0), over)
+    yield ", longest", Length(max((outage.length_s for outage in outages), default=0.0), over)
     yield ", in all", Length(sum(outage.length_s for outage in outages), over)
     yield from ((f": {phase.phase}", Length(phase.length_s)) for phase in service.phases)
 
 
 def lines_of(verdicts: Iterable[Judgement]) -> set[str]:
-    """Return the new log lines of any of these tests, with `#` for numbers and ids."""
+    """Return the new log lines in any of `verdicts`, with `#` for numbers and ids."""
     return {str(line.facts["key"]) for judged in verdicts for line in judged.new_lines}
 
 
 def lines_of_all(repeats: Iterable[Judgement]) -> set[str]:
-    """Return the new log lines of all valid repeats of a test; of a trace, only the first."""
+    """Return the new log lines that each of the valid `repeats` has; of a trace, the first."""
     lines_by_repeat = [lines_of([judged]) for judged in valid(repeats)] or [set()]
     return {line for line in set.intersection(*lines_by_repeat) if not PIECE_OF_TRACE.match(line)}

@@ -53,5 +53,6 @@ class RunRequest:
         return self._arguments(run / FILE)
 
     def _arguments(self, file: Path) -> list[str]:
+        """Return the arguments of pytest that make it follow the request in `file`."""
         plugins = ["-p", CHOSEN] if self.chosen else []
         return [*plugins, f"--quorate-request={file}"]

@@ -31,7 +31,7 @@ class Result:
 
 
 def by_name(runs: Iterable[Path]) -> dict[str, Path]:
-    """Return each run once, by its name, or by its path if two have the same name."""
+    """Return each of `runs` once, by its name, or by its path if two have the same name."""
     folders = list(dict.fromkeys(run.resolve() for run in runs))
     names = Counter(folder.name for folder in folders)
     return {run.name if names[run.name] == 1 else str(run): run for run in folders}
@@ -43,16 +43,20 @@ def results(runs: Mapping[str, Path]) -> list[Result]:
     Raises:
         InputError: a run's junit.xml is damaged.
     """
-    of_all_runs = [result for run, folder in runs.items() for result in _results(run, folder)]
+    of_all_runs = [
+        result for run, folder in runs.items() for result in _results_of_run(run, folder)
+    ]
     groups: dict[str, list[Result]] = {}
     for result in of_all_runs:
         groups.setdefault(folder_name(result.test), []).append(result)
     nights = {run: night.began for run, folder in runs.items() if (night := night_of(folder))}
-    return [result for group in groups.values() for result in _continued(group, nights)]
+    return [result for group in groups.values() for result in _mark_rerun_in_night(group, nights)]
 
 
-def _continued(of_test: Sequence[Result], nights: Mapping[str, datetime]) -> Iterator[Result]:
-    """Yield the results of a test, and mark an invalid one that its night ran again later."""
+def _mark_rerun_in_night(
+    of_test: Sequence[Result], nights: Mapping[str, datetime]
+) -> Iterator[Result]:
+    """Yield the results `of_test`, and mark an invalid one that its night ran again later."""
     for result in of_test:
         runs_of_night = (
             other.run for other in of_test if nights.get(other.run) == nights.get(result.run)
@@ -68,26 +72,31 @@ def worst(results: Iterable[Result]) -> dict[str, Verdict]:
     An invalid attempt does not count if the test ran again.
     """
     by_test: dict[str, Verdict] = {}
-    for result in (result for result in results if not result.ran_again):
+    for result in results:
+        if result.ran_again:
+            continue
         test = folder_name(result.test)
         by_test[test] = min(by_test.get(test, Verdict.PASS), result.judged.verdict, key=WORST.index)
     return by_test
 
 
-def _results(run: str, folder: Path) -> Iterator[Result]:
+def _results_of_run(run: str, folder: Path) -> Iterator[Result]:
+    """Yield each result in the `folder` of the run named `run`, also the invalid attempts."""
     attempts: dict[str, list[Case]] = {}
     for case in cases(folder):
         attempts.setdefault(case.test, []).append(case)
     folders = judged_tests(folder)
     for test, judged in verdicts(folder).items():
-        tries, of_test = attempts.get(test, []), folders.get(test, folder / folder_name(test))
+        tries, test_folder = attempts.get(test, []), folders.get(test, folder / folder_name(test))
         for number, case in enumerate(tries[:-1], start=1):
-            earlier = of_test / f"invalid-{number}"
-            yield Result(run, test, earlier, _attempt(earlier, case), case, ran_again=True)
-        yield Result(run, test, of_test, judged, tries[-1] if tries else None)
+            earlier = test_folder / f"invalid-{number}"
+            yield Result(
+                run, test, earlier, _verdict_of_attempt(earlier, case), case, ran_again=True
+            )
+        yield Result(run, test, test_folder, judged, tries[-1] if tries else None)
 
 
-def _attempt(folder: Path, case: Case) -> Judgement:
+def _verdict_of_attempt(folder: Path, case: Case) -> Judgement:
     """Return the verdict of an invalid attempt, or pytest's result if it was never observed."""
     try:
         return read_verdict(folder)
@@ -99,17 +108,17 @@ def verdicts(run: Path) -> dict[str, Judgement]:
     """Return the verdicts of a run by test. A test that injects no fault has pytest's result."""
     results = {case.test: case.result for case in cases(run) if case.cluster_s is None}
     plain = {test: result for test, result in results.items() if result}
-    return plain | _with_rates(run, stored(run))
+    return plain | _with_clock_rates(run, stored(run))
 
 
 def skipped(runs: Iterable[Path]) -> dict[str, str]:
-    """Return why each test was skipped. An invalid one that was to run again is none of them."""
+    """Return by test why `runs` skipped it, but not an invalid test that was to run again."""
     all_cases = (case for run in runs for case in cases(run))
     return {case.test: case.skipped for case in all_cases if case.skipped and not case.runs_again}
 
 
-def _with_rates(run: Path, verdicts: Mapping[str, Judgement]) -> dict[str, Judgement]:
-    """Give the verdicts of an earlier release the rate of their run; NaN if it had several."""
+def _with_clock_rates(run: Path, verdicts: Mapping[str, Judgement]) -> dict[str, Judgement]:
+    """Give old `verdicts` without a clock rate that of their `run`; NaN if it had several."""
     unstated = [test for test, judged in verdicts.items() if judged.clock_rate is None]
     text = read_values(run / FACTS).get("clock_rate") if unstated else None
     try:

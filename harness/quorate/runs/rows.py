@@ -61,17 +61,17 @@ class Row:
 
     @property
     def harm(self) -> str:
-        """Why nobody can accept it, as "a lost write"; or else nothing."""
+        """The harm for which nobody can accept this row, as "a lost write"; or else ""."""
         return risk.never_accepted(self.rule or self.name.removeprefix("check:").partition(":")[0])
 
     @property
     def is_open(self) -> bool:
-        """Whether it forbids a pass."""
+        """Whether this row forbids a pass: it is worse or unknown, and nobody has accepted it."""
         return self.standing is not Standing.NOT_WORSE and not self.accepted_by
 
 
 def row_name(*parts: object) -> str:
-    """Return a name that a shell takes as one word, as `part:ipmi-east:ip`."""
+    """Join `parts` to a name that a shell takes as one word, as `part:ipmi-east:ip`."""
     words = (re.sub(r"[^\w.]+", "-", str(part), flags=re.ASCII).strip("-") for part in parts)
     return ":".join(filter(None, words))
 
@@ -88,12 +88,13 @@ def accepted_risks(names: Iterable[str], *places: Path) -> list[Risk]:
 def accepting(rows: Iterable[Row], risks: Collection[Risk]) -> list[Row]:
     """Return the rows, the worst first. Those that one of `risks` names are marked as accepted."""
     return sorted(
-        dict.fromkeys(_marked(row, risks) for row in rows),
+        dict.fromkeys(_with_acceptance(row, risks) for row in rows),
         key=lambda row: ([*Standing].index(row.standing), row.may_be_chance),
     )
 
 
-def _marked(row: Row, risks: Collection[Risk]) -> Row:
+def _with_acceptance(row: Row, risks: Collection[Risk]) -> Row:
+    """Return `row` with who accepts it and why, if one of `risks` covers it."""
     if row.harm:
         return replace(row, accepted_by="", reason="")
     for name in (row.name, row.group):
@@ -103,7 +104,7 @@ def _marked(row: Row, risks: Collection[Risk]) -> Row:
 
 
 def answer(rows: Iterable[Row]) -> Exit:
-    """Return the exit status: a worse row fails, and otherwise an unknown one gives no answer."""
+    """Return the exit status for `rows`: a worse one fails, and an unknown one is invalid."""
     standings = {row.standing for row in rows if row.is_open}
     if Standing.WORSE in standings:
         return Exit.FAILED

@@ -29,7 +29,9 @@ INTERRUPTED, UNFINISHED = "interrupted_by", "unfinished"
 
 
 def make_run(reports: Path) -> Path:
-    """Make a folder named by the time. A second run in the same second gets a number.
+    """Make and return the folder of a new run in `reports`, named by the time.
+
+    A second run in the same second gets a number.
 
     Raises:
         OSError: the folder cannot be made.
@@ -47,7 +49,7 @@ def make_run(reports: Path) -> Path:
 
 
 def point_latest(run: Path) -> None:
-    """Point the link `latest` to this run, atomically."""
+    """Point the link `latest` to the folder `run`, atomically."""
     link = run.parent / f".{LATEST}-{os.getpid()}"
     link.unlink(missing_ok=True)
     link.symlink_to(run.name)
@@ -61,7 +63,7 @@ def runs(reports: Path) -> Iterator[Path]:
 
 
 def check_run(run: Path) -> None:
-    """Check that there is a folder of that name.
+    """Check that `run` is a folder.
 
     Raises:
         InputError: there is none. The message says where it was looked for, and names the runs.
@@ -77,7 +79,7 @@ def check_run(run: Path) -> None:
 
 
 def advice(run: Path) -> str:
-    """Return what to name instead of a folder that is no run: the newest run in it or beside it."""
+    """Return the way out if `run` is no run. It names the newest run in it or beside it."""
     others = [
         other for other in (*runs(run.parent), *runs(run)) if other.resolve() != run.resolve()
     ]
@@ -86,7 +88,7 @@ def advice(run: Path) -> str:
 
 
 def read_values(file: Path) -> dict[str, Any]:
-    """Read the facts or the plan of a run. They are empty if the run has no such file.
+    """Read `file`, the run.json or plan.json of a run. A missing file gives no values.
 
     Raises:
         InputError: it is damaged.
@@ -101,14 +103,17 @@ def read_values(file: Path) -> dict[str, Any]:
 
 
 def interruption(facts: Mapping[str, Any]) -> str:
-    """Return how a run ended before its last test, or "". Earlier releases noted nothing of it."""
+    """Return how the run with these `facts` ended before its last test, or "".
+
+    Earlier releases noted nothing of it.
+    """
     if by := facts.get(INTERRUPTED):
         return f"was interrupted by {by}"
     return "was killed, or has not ended yet" if "began" in facts and "ended" not in facts else ""
 
 
 def unfinished(facts: Mapping[str, Any]) -> list[str]:
-    """Return the tests in which a run was interrupted."""
+    """Return the tests in which the run with these `facts` was interrupted."""
     tests = facts.get(UNFINISHED)
     return [*map(str, tests)] if interruption(facts) and isinstance(tests, list) else []
 
@@ -117,8 +122,8 @@ def had_longer_timers(run: Path) -> bool:
     """Return whether a run had the timers and limits that emulation had up to 0.8.0."""
     plan = read_values(run / PLAN)
     is_emulated = read_values(run / FACTS).get("profile") == "tcg"
-    has_own = "agent_scale" in plan.get("timings", {}).get("tcg", {})
-    return is_emulated and has_own and not plan.get("hardware_timers")
+    has_emulation_timers = "agent_scale" in plan.get("timings", {}).get("tcg", {})
+    return is_emulated and has_emulation_timers and not plan.get("hardware_timers")
 
 
 def now() -> str:
@@ -156,22 +161,22 @@ class Milestones:
 
     def begin(self) -> None:
         """Note this machine, and forget how an earlier run of this process ended."""
-        kept = {
+        lasting_facts = {
             name: fact for name, fact in self.facts.items() if name not in ("ended", INTERRUPTED)
         }
-        self.facts, self.unfinished = kept | this_machine(), []
+        self.facts, self.unfinished = lasting_facts | this_machine(), []
 
     def reach(self, name: str) -> None:
-        """Note a milestone. Only the first call for a name counts."""
+        """Note the time of the milestone `name`. Only the first call for a name counts."""
         since_boot_s = time.clock_gettime(time.CLOCK_BOOTTIME)
         self.reached.setdefault(name, round(since_boot_s - self._began_s, 2))
 
     def measure(self, name: str, value: float) -> None:
-        """Note a figure. All figures of a name are kept; the name states the unit."""
+        """Add `value` to the figures of `name`. The name states the unit."""
         self.figures.setdefault(name, []).append(round(value, 3))
 
     def extend(self, name: str, value: str) -> None:
-        """Note a fact that may change during the run. It then reads `1, then 0.5`."""
+        """Add `value` to the fact `name` if it has changed. The fact then reads `1, then 0.5`."""
         values = self.facts[name].split(THEN) if name in self.facts else []
         if values[-1:] != [value]:
             self.facts[name] = THEN.join([*values, value])
@@ -183,7 +188,7 @@ class Milestones:
             self.figures.setdefault(name, []).extend(values)
 
     def write(self, file: Path) -> None:
-        """Write everything to a file as JSON."""
+        """Write the milestones, figures and facts to `file` as JSON."""
         content: dict[str, object] = {
             "reached_s": self.reached,
             "figures": self.figures,

@@ -44,10 +44,10 @@ class Statement(BaseModel):
 
     @property
     def parts(self) -> dict[str, str]:
-        """What follows `what`, by its label."""
+        """The sentences that follow `what`, by their labels, as `Cause` and `Fix`."""
         differences = "" if self.cause else "; ".join(self.differences)
         parts = {
-            "Cause": self._from_fault if self.fault else self.cause,
+            "Cause": self._cause_with_fault if self.fault else self.cause,
             "Cause not found": f"fetch {self.fetch}." if self.fetch and not self.fault else "",
             "Fix": self.fix,
             "Also": " ".join(self.known).removeprefix("Cause: "),
@@ -56,7 +56,8 @@ class Statement(BaseModel):
         return {label: text for label, text in parts.items() if text}
 
     @property
-    def _from_fault(self) -> str:
+    def _cause_with_fault(self) -> str:
+        """The text of the cause that begins with the injected fault; "" if no more is known."""
         first = f"the test injected a fault ({self.fault})."
         if self.cause:
             return f"{first} The cluster did not cope, because {self.cause}"
@@ -64,13 +65,16 @@ class Statement(BaseModel):
 
     @property
     def lines(self) -> list[str]:
-        """All of it, for a terminal."""
+        """The whole statement as lines for a terminal."""
         parts = (f"{label}: {text}" for label, text in self.parts.items())
-        new = ["New just before:", *(f"  | {line}" for line in self.new_before)]
-        return [self.what, *parts, *(new if self.new_before else ())]
+        lines = [self.what, *parts]
+        if self.new_before:
+            lines.append("New just before:")
+            lines += [f"  | {line}" for line in self.new_before]
+        return lines
 
     def write(self, test: Path) -> None:
-        """Store it in the folder of its test."""
+        """Store the statement as failure.json in the folder `test`."""
         write_text(test / FILE, self.model_dump_json(indent=1) + "\n")
 
 

@@ -54,9 +54,9 @@ def judged_tests(run: Path) -> dict[str, Path]:
     files = chain(run.glob(f"*/{TIMELINE}"), run.glob(f"*/{VERDICT}"))
     by_id: dict[str, Path] = {}
     folders = {file.parent for file in files}
-    for folder in sorted(
-        candidate for candidate in folders if (candidate / VERDICT).exists() or _is_trial(candidate)
-    ):
+    for folder in sorted(folders):
+        if not (folder / VERDICT).exists() and not _is_trial(folder):
+            continue
         name = test_file.read(folder).id
         by_id[folder.name if name in by_id else name] = folder  # a copied folder hides no other
     gone = (case.test for case in durations(run) if case.test not in by_id)
@@ -82,9 +82,9 @@ def read_verdict(test: Path) -> Judgement:
     """
     if (test / CORRECTED).exists():
         return _read_corrected(test)
-    judged = _as_run(test)
+    judged = _read_original(test)
     is_stale = judged.format < 10 and (
-        judged.differing or WITH_GAPS.search(_file_of_run(test).read_bytes())
+        judged.differing or WITH_GAPS.search(_original_verdict_file(test).read_bytes())
     )
     if not is_stale:
         return judged
@@ -95,7 +95,7 @@ def read_verdict(test: Path) -> Judgement:
 def _read_corrected(test: Path) -> Judgement:
     """Return the corrected verdict. If its file is damaged, the record gives it again."""
     try:
-        return _read(test / CORRECTED)
+        return _read_verdict_file(test / CORRECTED)
     except NoVerdict as damage:
         if judged := correct(test):
             return judged
@@ -104,38 +104,41 @@ def _read_corrected(test: Path) -> Judgement:
 
 @cache
 def _announce_correction(run: Path) -> None:
-    """Show the progress through a long history, with one line for each run."""
+    """Say once for each `run` that it is judged anew, since a long history takes a while."""
     reporter.say(f"judging the run {run.name} anew, since it is of an earlier release")
 
 
 def correct(test: Path, *, always: bool = False) -> Judgement | None:
-    """Judge a test anew, and store that beside the run's verdict if it differs, or `always`.
+    """Judge the folder `test` anew. Store corrected.json if the verdict differs, or `always`.
 
     Returns None if the record cannot be judged. The run's verdict then stands.
     """
     now = judged_anew(test)
-    if other_version(test) or any(doubt.is_of("damaged") for doubt in now.doubts):
+    if why_format_unsupported(test) or any(doubt.is_of("damaged") for doubt in now.doubts):
         return None
     with suppress(NoVerdict, LabError, OSError):  # the run may be another user's
-        if always or (test / CORRECTED).exists() or _as_run(test).verdict is not now.verdict:
+        if always or (test / CORRECTED).exists() or _read_original(test).verdict is not now.verdict:
             write_verdict(test, now, CORRECTED)
     return now
 
 
-def _file_of_run(test: Path) -> Path:
+def _original_verdict_file(test: Path) -> Path:
+    """Return the file in the folder `test` with the verdict that the run itself has stored."""
     return test / (WHOLE if (test / WHOLE).exists() else VERDICT)
 
 
-def _as_run(test: Path) -> Judgement:
-    return _read(_file_of_run(test))
+def _read_original(test: Path) -> Judgement:
+    """Return the verdict that the run itself has stored in `test`, without any correction."""
+    return _read_verdict_file(_original_verdict_file(test))
 
 
-def _read(file: Path) -> Judgement:
+def _read_verdict_file(file: Path) -> Judgement:
+    """Return the verdict in `file`. Raise NoVerdict if the file is missing or damaged."""
     test = file.parent
     try:
-        return _with_fault(read_judgement(file.read_bytes()), test)
+        return _with_fault_time(read_judgement(file.read_bytes()), test)
     except FileNotFoundError:
-        raise NoVerdict(f"no verdict was stored{_cut_off(test)}") from None
+        raise NoVerdict(f"no verdict was stored{_interruption_suffix(test)}") from None
     except OSError as error:
         raise NoVerdict(f"the stored verdict is damaged: {error.strerror}") from None
     except ValidationError as error:
@@ -145,8 +148,8 @@ def _read(file: Path) -> Judgement:
         raise NoVerdict(f"the stored verdict is damaged: {one_line(why)}") from None
 
 
-def _cut_off(test: Path) -> str:
-    """Return, as the end of a sentence, that the run ended in this test; else ""."""
+def _interruption_suffix(test: Path) -> str:
+    """Return the end of a sentence that says that the run ended in `test`; else ""."""
     with suppress(InputError):
         facts = read_values(test.parent / FACTS)
         if test.name in map(test_file.folder_name, unfinished(facts)):
@@ -154,17 +157,18 @@ def _cut_off(test: Path) -> str:
     return ""
 
 
-def _with_fault(judged: Judgement, test: Path) -> Judgement:
-    """Add the time of the first fault from the record, if version 0.2.0 stored reasons."""
+def _with_fault_time(judged: Judgement, test: Path) -> Judgement:
+    """Return `judged` with the time of the first fault, which version 0.2.0 did not store."""
     if judged.format >= 4 and judged.fault_s is None and (judged.reasons or judged.breaches):
         with suppress(OSError, ValueError, KeyError), (test / TIMELINE).open("rb") as lines:
-            for line in (line for line in lines if b'"kind":"fault_injecting"' in line):
-                return judged.model_copy(update={"fault_s": float(json.loads(line)["at_s"])})
+            for line in lines:
+                if b'"kind":"fault_injecting"' in line:
+                    return judged.model_copy(update={"fault_s": float(json.loads(line)["at_s"])})
     return judged
 
 
 def stored(run: Path) -> dict[str, Judgement]:
-    """Return the verdicts of a run, by the test's id.
+    """Return the stored verdict of each judged test of `run`, by the test's id.
 
     A test whose verdict is missing or damaged is invalid: it may have been killed.
     """
@@ -182,7 +186,7 @@ def _is_trial(test: Path) -> bool:
 
     A test that only looks at the cluster has a record without it.
     """
-    first = _first_line(test)
+    first = _first_record_line(test)
     return first is None or b'"opened"' in first
 
 
@@ -192,21 +196,21 @@ def judged_anew(test: Path, risks: Sequence[Risk] = ()) -> Judgement:
     A damaged record is invalid. So is a test in which the run ended, unless it shows a harm that
     nobody can accept. Of a format that the judge does not read, the stored verdict stands.
     """
-    if not (other := other_version(test)):
+    if not (other := why_format_unsupported(test)):
         judged = judge_file(test / TIMELINE, risks)
         harms = (breach for breach in judged.breaches if never_accepted(breach.finding.rule))
         is_sure = any(harm.verdict is Verdict.FAIL for harm in harms)
-        cut_off = "" if is_sure or (test / VERDICT).exists() else _cut_off(test)
+        cut_off = "" if is_sure or (test / VERDICT).exists() else _interruption_suffix(test)
         return unjudged(f"no verdict was stored{cut_off}") if cut_off else judged
     try:
-        return _as_run(test)
+        return _read_original(test)
     except NoVerdict as missing:
         return unjudged(f"{missing}; {other}")
 
 
-def other_version(test: Path) -> str:
+def why_format_unsupported(test: Path) -> str:
     """Return why the judge does not read the format of a test's record, or ""."""
-    first = _first_line(test) or b""
+    first = _first_record_line(test) or b""
     if stated := FORMAT.search(first):
         number = int(stated[1])
     else:
@@ -217,7 +221,7 @@ def other_version(test: Path) -> str:
     return f"the record was written by {age} version (format {number})"
 
 
-def _first_line(test: Path) -> bytes | None:
+def _first_record_line(test: Path) -> bytes | None:
     """Return the first line of a test's record, or None if it cannot be read."""
     try:
         with (test / TIMELINE).open("rb") as record:
@@ -229,17 +233,17 @@ def _first_line(test: Path) -> bytes | None:
 def changes(test: Path, now: Judgement) -> list[str]:
     """Return the differences between the stored verdict of a test and a new one, one line each."""
     try:
-        return differences(_as_run(test), now)
+        return differences(_read_original(test), now)
     except NoVerdict as missing:
         return [str(missing)]
 
 
 def differences(before: Judgement, now: Judgement) -> list[str]:
-    """Return one line for each key that differs. A key in a mapping is `losses.web.redis`."""
-    earlier = (
+    """Return a line for each key that differs between two judgements, as `losses.web.redis`."""
+    is_of_earlier_release = (
         before.format != now.format or "new_lines" in now.model_fields_set - before.model_fields_set
     )
-    keys = {*FIGURES} if earlier else None
+    keys = {*FIGURES} if is_of_earlier_release else None
     old, new = (judged.model_dump(mode="json", include=keys) for judged in (before, now))
     return [f"{key}: was {was}, is {value}" for key, was, value in differing(old, new)]
 
@@ -253,10 +257,11 @@ def differing(
         if isinstance(old, Mapping) and isinstance(new, Mapping):
             yield from differing(old, new, f"{within}{key}.")
         elif old != new:
-            yield f"{within}{key}", _value(old), _value(new)
+            yield f"{within}{key}", _format_value(old), _format_value(new)
 
 
-def _value(value: object) -> str:
+def _format_value(value: object) -> str:
+    """Return `value` as a line of differences shows it: text, JSON, or "nothing" for None."""
     if value is None:
         return "nothing"
     return value if isinstance(value, str) else json.dumps(value, ensure_ascii=False)

@@ -30,7 +30,7 @@ class About(BaseModel):
 
 
 def write(folder: Path, about: About) -> None:
-    """Write the file, when the test begins.
+    """Write `about` as test.json into the `folder` of a test that begins.
 
     Raises:
         LabError: it cannot be written.
@@ -39,7 +39,7 @@ def write(folder: Path, about: About) -> None:
 
 
 def read(folder: Path) -> About:
-    """Read the file. Without it, as in a run of an earlier release, the folder names the test."""
+    """Read the test.json in `folder`. Without one, as in old runs, the folder names the test."""
     try:
         return About.model_validate_json((folder / FILE).read_bytes())
     except OSError, ValidationError:
@@ -47,7 +47,7 @@ def read(folder: Path) -> About:
 
 
 def suite_of(test: str) -> str:
-    """Return the name of a test's folder, or else that of its file."""
+    """Return the suite of the id `test`: the folder of its file, or else the file's name."""
     file = Path(test.partition("::")[0])
     return file.parent.name or file.name
 
@@ -76,7 +76,7 @@ class Selection(BaseModel):
 
 
 def write_selection(run: Path, selection: Selection) -> None:
-    """Write the file.
+    """Write `selection` as selection.json into the folder `run`.
 
     Raises:
         LabError: it cannot be written.
@@ -85,7 +85,7 @@ def write_selection(run: Path, selection: Selection) -> None:
 
 
 def read_selection(run: Path) -> Selection | None:
-    """Read the file. Return None for a run of an earlier release."""
+    """Read the selection.json of `run`. Return None for a run of an earlier release."""
     try:
         return Selection.model_validate_json((run / SELECTION).read_bytes())
     except OSError, ValidationError:
@@ -107,13 +107,17 @@ def by_current_ids[Value](
 
     Outside a checkout, 0.3.0 named a shipped test by its installed path, or by the end of it.
     """
-    shorter = {
-        test[cut.end() :]: test
-        for test in current
-        if test.startswith("suites/") and test not in results
-        for cut in re.finditer(r"/|(?=::)", test.partition("[")[0])
-    }
-    return {
-        test if test in current else shorter.get(test.split("quorate/suites/")[-1], test): result
-        for test, result in results.items()
-    }
+    current_by_suffix = {}
+    for test in current:
+        if test.startswith("suites/") and test not in results:
+            for cut in re.finditer(r"/|(?=::)", test.partition("[")[0]):
+                current_by_suffix[test[cut.end() :]] = test
+
+    renamed = {}
+    for test, result in results.items():
+        if test in current:
+            renamed[test] = result
+        else:
+            suffix = test.split("quorate/suites/")[-1]
+            renamed[current_by_suffix.get(suffix, test)] = result
+    return renamed

@@ -38,7 +38,7 @@ class Package:
 
 
 def write_versions(run: Path, versions: Versions) -> None:
-    """Write the file.
+    """Write `versions` as versions.json into the folder `run`.
 
     Raises:
         LabError: it cannot be written.
@@ -47,7 +47,7 @@ def write_versions(run: Path, versions: Versions) -> None:
 
 
 def read_versions(run: Path) -> Versions | None:
-    """Read the file. Return None for a run of an earlier release, or of an existing cluster."""
+    """Read the versions.json of `run`; None for an earlier release or an existing cluster."""
     try:
         return Versions.model_validate_json((run / FILE).read_bytes())
     except OSError, ValidationError:
@@ -55,11 +55,13 @@ def read_versions(run: Path) -> Versions | None:
 
 
 def packages_of(before: Path | None, after: Path) -> Iterator[Package]:
-    """Yield the packages that differ, and then the rest of the stack."""
-    old, new = read_versions(before) if before else None, read_versions(after)
+    """Yield the packages that differ between two runs, and then the rest of the stack."""
+    old = read_versions(before) if before else None
+    new = read_versions(after)
     if new is None or (before and old is None):
         return
-    was, now = old.tested if old else new.unchanged, new.tested
+    was = old.tested if old else new.unchanged
+    now = new.tested
     names = sorted(was | now)
     packages = [Package(name, was.get(name, ""), now.get(name, "")) for name in names]
     yield from (package for package in packages if package.before != package.after)

@@ -11,7 +11,7 @@ from quorate.judge.verdict import judge
 from quorate.record.timeline import Damaged, read
 from quorate.report.verdicts import describe
 from quorate.runs.old_verdicts import read_judgement
-from quorate.runs.store import differences, judged_anew, other_version
+from quorate.runs.store import differences, judged_anew, why_format_unsupported
 
 from suites.checks.selftest.doctored import honest
 from suites.checks.selftest.sentences import texts
@@ -54,7 +54,7 @@ FIRST = '{"at_s": 1.0, "source": "fault", "kind": "injecting"}\n'
 )
 def test_a_record_that_the_judge_does_not_know_keeps_its_verdict(tmp_path, line, why):
     (tmp_path / "timeline.jsonl").write_text(line)
-    assert other_version(tmp_path) == why
+    assert why_format_unsupported(tmp_path) == why
     assert texts(judged_anew(tmp_path).doubts) == (f"no verdict was stored; {why}",)
     (tmp_path / "verdict.json").write_bytes((CAPTURED / "verdict-format-1.json").read_bytes())
     assert judged_anew(tmp_path) == former(1)
