@@ -30,6 +30,7 @@ def risk_from_entry(entry: Any, where: str) -> Risk:
 
 
 def _read_text(entry: dict[str, Any], key: str, where: str) -> str:
+    """Return the text of `key` in `entry` as one line; "" if an optional key is left out."""
     value = entry.get(key)
     if isinstance(value, dict | list):
         raise InputError(f"{where}: {key} is no text; write quotes around it")
@@ -42,6 +43,7 @@ def _read_text(entry: dict[str, Any], key: str, where: str) -> str:
 
 
 def _read_last_day(entry: dict[str, Any], where: str) -> date | None:
+    """Return the day in the key `until` of `entry`, or None without that key."""
     if "until" not in entry:
         return None
     try:
@@ -51,6 +53,7 @@ def _read_last_day(entry: dict[str, Any], where: str) -> date | None:
 
 
 def _read_bound(entry: dict[str, Any], where: str) -> float | None:
+    """Return the number in the key `bound` of `entry`, or None without that key."""
     if "bound" not in entry:
         return None
     bound: float = entry["bound"]

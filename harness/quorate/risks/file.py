@@ -67,7 +67,7 @@ def read_risks(file: Path) -> list[Risk]:
 
 
 def _decode(content: bytes) -> str:
-    """Return the same letters that `append_risks` sees, also of a file in Windows-1252."""
+    """Decode the `content` of a file as `append_risks` does, also if it is in Windows-1252."""
     return SavedText.of(content).text
 
 
@@ -90,7 +90,9 @@ def parse_risks(text: str, name: str) -> list[Risk]:
 
 
 def append_risks(file: Path, risks: Sequence[Risk]) -> None:
-    """Add those of `risks` to `file` that it lacks. All else of it stays; a missing file is made.
+    """Append to `file` each of `risks` that is not in it yet.
+
+    The rest of the file stays; a missing file is made.
 
     Raises:
         InputError: the file or a new entry has a mistake. Nothing is written then.
@@ -127,7 +129,7 @@ def _with_entries(text: str, risks: Sequence[Risk], name: str) -> str:
 
 
 def copy_risks(risks: Iterable[Risk], twin: Path) -> None:
-    """Store those of a cluster's `risks` in the folder of its `twin` that tests there lack.
+    """Copy a cluster's `risks` into the folder `twin`, unless tests there have them already.
 
     Raises:
         InputError: a file of the user's has the name of the copy.
@@ -147,15 +149,18 @@ def copy_risks(risks: Iterable[Risk], twin: Path) -> None:
 
 
 def _given_keys(risk: Risk) -> dict[str, object]:
+    """Return the fields of `risk` that have a value, by their keys in the file."""
     return {key: value for key, value in asdict(risk).items() if value not in ("", None)}
 
 
 def _format_entry(risk: Risk, indent: str = "") -> str:
+    """Return `risk` as one item of a YAML list, with `indent` before each line."""
     lines = [f"{key}: {_as_yaml(value)}\n" for key, value in _given_keys(risk).items()]
     return f"{indent}- " + f"{indent}  ".join(lines)
 
 
 def _as_yaml(value: object) -> str:
+    """Return `value` as a YAML scalar, in quotes only if it needs them."""
     if not isinstance(value, str) or PLAIN_TEXT.fullmatch(value):
         return str(value)
     return json.dumps(value, ensure_ascii=not value.isprintable())

@@ -59,7 +59,10 @@ class Risk:
         return f"{self.reason} ({', '.join(terms)})" if terms else self.reason
 
     def is_about(self, rule: str, subject: str, finding: str = "") -> bool:
-        """Return whether the entry names these three, whatever its last day and its bound."""
+        """Return whether this entry names `rule`, `subject` and `finding`.
+
+        Its last day and its bound do not count here.
+        """
         return (
             rule == self.rule
             and self.finding in ("", finding)
