@@ -51,7 +51,7 @@ def choose(wanted: str, state: State, node: Image) -> Acceleration:
     if wanted == Acceleration.KVM:
         if this_machine.reboots_with_nested_guests():
             reporter.say(f"warning: {REBOOTS}")
-        if reason := _lacking() or _prove(state, node, DEMANDED_LIMIT_S):
+        if reason := _why_no_nested_kvm() or _prove(state, node, DEMANDED_LIMIT_S):
             raise LabError(f"KVM does not work here ({reason}); use --accel tcg or auto")
     elif reason := why_not_kvm(state, node):
         reporter.say(f"the nodes are emulated, since {reason}")
@@ -74,7 +74,7 @@ def why_not_kvm(state: State, node: Image) -> str | None:
 
 def plain_reason() -> str | None:
     """Return a reason against KVM that needs no proof. The limits for KVM are those of hardware."""
-    if reason := _lacking():
+    if reason := _why_no_nested_kvm():
         return reason
     if this_machine.is_virtual():
         return IN_A_VM
@@ -86,7 +86,8 @@ def give_up_kvm(state: State, why: str) -> None:
     choices.remember(state, "kvm", f"the build under KVM failed ({why})")
 
 
-def _lacking() -> str | None:
+def _why_no_nested_kvm() -> str | None:
+    """Return what this machine lacks for nested KVM, by /dev, the CPU and the module; or None."""
     if not DEVICE.exists():
         return "there is no /dev/kvm"
     if not {"vmx", "svm"} & this_machine.cpu_flags():
@@ -98,6 +99,7 @@ def _lacking() -> str | None:
 
 
 def _prove(state: State, node: Image, limit_s: float) -> str | None:
+    """Start a guest in the image `node` under KVM, and return why that fails, or None."""
     if choices.recall(state, "kvm") == WORKS:
         return None
     state.root.mkdir(parents=True, exist_ok=True)

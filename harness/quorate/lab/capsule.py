@@ -105,7 +105,7 @@ class Capsule:
         log.info("capsule: pid %d", inner.pid)
 
     def when_ended(self, act: Callable[[], None]) -> None:
-        """Call a function, in a thread, as soon as the lab has ended."""
+        """Call `act`, in a thread, as soon as the lab has ended."""
 
         def wait(process: psutil.Process) -> None:
             process.wait()
@@ -243,6 +243,7 @@ class Capsule:
 
     @property
     def _pid(self) -> int:
+        """The process id of the lab's PID 1. Raises LabError if the lab is down."""
         init = self.init
         if init is None:
             raise LabError(f"lab {self.state.name!r} is down; type `quorate up`")
@@ -250,6 +251,7 @@ class Capsule:
 
 
 def _started_s(process: psutil.Process) -> float:
+    """Return when `process` started, in seconds since this machine's boot."""
     return process.create_time() - psutil.boot_time()
 
 

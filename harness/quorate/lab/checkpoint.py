@@ -56,26 +56,26 @@ class Checkpoint:
     def identity(self) -> str | None:
         """Unique id of the save, or None if there is no checkpoint."""
         try:
-            return str(self._manifest()["identity"])
+            return str(self._read_manifest()["identity"])
         except OSError, ValueError, KeyError:
             return None
 
     @property
     def is_emulated(self) -> bool:
         """Whether the saved machines ran without KVM."""
-        return any(map(is_emulated, self._manifest()["domains"].values()))
+        return any(map(is_emulated, self._read_manifest()["domains"].values()))
 
     def valid_for(self, digest: str) -> bool:
         """Return whether there is a complete checkpoint, made from the inputs of this digest."""
         try:
-            return bool(self._manifest()["digest"] == digest)
+            return bool(self._read_manifest()["digest"] == digest)
         except OSError, ValueError, KeyError:
             return False
 
     def is_built_from(self, plan: Plan) -> bool:
         """Return whether there is a checkpoint of `plan`. Its images or its stack may be old."""
         try:
-            return str(self._manifest()["digest"]).startswith(f"{plan.build_digest}-")
+            return str(self._read_manifest()["digest"]).startswith(f"{plan.build_digest}-")
         except OSError, ValueError, KeyError:
             return False
 
@@ -96,7 +96,7 @@ class Checkpoint:
         running = [name for name in machines if hypervisor.is_running(name)]
         with reporter.step(step):
             hypervisor.suspend(running)
-            hypervisor.save({name: self._memory(name) for name in running})
+            hypervisor.save({name: self._memory_file(name) for name in running})
             disks = dict.fromkeys(disk for name in machines for disk in hypervisor.disks(name))
             for disk in disks:
                 disk.rename(self._folder / disk.name)
@@ -111,7 +111,7 @@ class Checkpoint:
             "networks": networks,
             "domains": domains,
         }
-        self._write(json.dumps(manifest, indent=1))
+        self._write_manifest(json.dumps(manifest, indent=1))
 
     def take_over(self, other: Checkpoint) -> None:
         """Make this a copy of another lab's checkpoint. Both share its files: nobody writes there.
@@ -120,63 +120,69 @@ class Checkpoint:
             OSError: the other checkpoint is being deleted, or this machine's disk is full.
             LabError: an overlay cannot be made.
         """
-        manifest = other._manifest()
+        manifest = other._read_manifest()
         self.discard()
         self._folder.mkdir(mode=0o700, parents=True)
         for machine in manifest["running"]:
-            for file in files_of(other._memory(machine)):
+            for file in files_of(other._memory_file(machine)):
                 (self._folder / file.name).hardlink_to(file)
         for disk in manifest["disks"]:
             (self._folder / disk).hardlink_to(other._folder / disk)
             self._make_overlay(disk)
-        self._write(json.dumps(manifest, indent=1))
+        self._write_manifest(json.dumps(manifest, indent=1))
 
-    def _write(self, manifest: str) -> None:
+    def _write_manifest(self, manifest: str) -> None:
+        """Store the text `manifest` in one step, which makes the checkpoint complete."""
         part = self._folder / "manifest.part"
         part.write_text(manifest)
         part.replace(self._folder / MANIFEST)
 
     def define(self, hypervisor: Hypervisor) -> None:
         """Define the saved networks and machines in a new capsule's libvirt."""
-        manifest = self._manifest()
-        hypervisor.define(manifest["networks"].values(), self._domains(manifest))
+        manifest = self._read_manifest()
+        hypervisor.define(manifest["networks"].values(), self._domain_definitions(manifest))
 
     def restore(self, hypervisor: Hypervisor) -> None:
         """Return all machines to the saved moment, whatever their state, and resume them."""
-        manifest = self._manifest()
+        manifest = self._read_manifest()
         running: list[str] = manifest["running"]
         hypervisor.power_off_all(manifest["machines"])
-        hypervisor.define((), self._domains(manifest))
+        hypervisor.define((), self._domain_definitions(manifest))
         for disk in manifest["disks"]:
-            self._empty(disk)
-        memories = {name: self._memory(name) for name in running}
-        hypervisor.restore(memories, partial(self._here, manifest))
+            self._reset_disk(disk)
+        memories = {name: self._memory_file(name) for name in running}
+        hypervisor.restore(memories, partial(self._with_own_paths, manifest))
         hypervisor.resume(running)
         log.info("checkpoint restored")
 
-    def _manifest(self) -> dict[str, Any]:
+    def _read_manifest(self) -> dict[str, Any]:
+        """Return the checkpoint's manifest: its digest, its disks, and the XML of its machines."""
         manifest: dict[str, Any] = json.loads((self._folder / MANIFEST).read_text())
         return manifest
 
-    def _domains(self, manifest: dict[str, Any]) -> list[str]:
-        return [self._here(manifest, xml) for xml in manifest["domains"].values()]
+    def _domain_definitions(self, manifest: dict[str, Any]) -> list[str]:
+        """Return the XML of each machine in `manifest`, with the paths of this lab."""
+        return [self._with_own_paths(manifest, xml) for xml in manifest["domains"].values()]
 
-    def _here(self, manifest: dict[str, Any], xml: str) -> str:
+    def _with_own_paths(self, manifest: dict[str, Any], xml: str) -> str:
         """Return a machine's definition with the paths of this lab, if another one saved it."""
         here = str(self._disks.parent)
         return xml.replace(f"{manifest.get('lab', here)}/", f"{here}/")
 
-    def _memory(self, machine: str) -> Path:
+    def _memory_file(self, machine: str) -> Path:
+        """Return the file with the saved memory of `machine`."""
         return self._folder / f"{machine}.memory"
 
-    def _overlay(self, disk: str) -> Path:
+    def _overlay_file(self, disk: str) -> Path:
+        """Return the file of the empty overlay that is kept ready for `disk`."""
         return self._folder / f"{disk}.overlay"
 
     def _make_overlay(self, disk: str) -> None:
+        """Make an empty overlay of the saved `disk`, unless it is the shared disk."""
         if disk != shared_disk.FILE:
-            overlay(self._overlay(disk), self._folder / disk)
+            overlay(self._overlay_file(disk), self._folder / disk)
 
-    def _empty(self, disk: str) -> None:
+    def _reset_disk(self, disk: str) -> None:
         """Make the disk's file an empty overlay of the saved disk, or a copy of a shared one.
 
         Raises:
@@ -188,12 +194,12 @@ class Checkpoint:
             shared_disk.copy(self._folder / disk, target, hint=FORGET)
             return
         try:
-            shutil.copyfile(self._overlay(disk), target)
+            shutil.copyfile(self._overlay_file(disk), target)
         except OSError as error:
             raise LabError(f"the disk {disk} cannot be restored ({error}); {FORGET}") from None
 
 
-def derived(state: State) -> list[Checkpoint]:
+def derived_checkpoints(state: State) -> list[Checkpoint]:
     """Return the derived checkpoints of a lab."""
     return [Checkpoint(folder, state.disks) for folder in state.derived.glob("*")]
 

@@ -15,16 +15,16 @@ FOLDER = ".choices"
 
 
 def recall(state: State, name: str) -> str | None:
-    """Return a choice, or None if there is none for this machine."""
+    """Return the stored choice `name`, such as "kvm", or None if this machine has none."""
     try:
-        return _file(state, name).read_text(errors="replace").strip() or None
+        return _choice_file(state, name).read_text(errors="replace").strip() or None
     except OSError:
         return None
 
 
 def remember(state: State, name: str, value: str) -> None:
-    """Store a choice."""
-    file = _file(state, name)
+    """Store `value` as this machine's choice `name`, for all labs of the folder."""
+    file = _choice_file(state, name)
     file.parent.mkdir(parents=True, exist_ok=True)
     write_text(file, f"{value}\n")
 
@@ -40,5 +40,6 @@ def forget_unused(state: State) -> None:
         shutil.rmtree(state.root / FOLDER, ignore_errors=True)
 
 
-def _file(state: State, name: str) -> Path:
+def _choice_file(state: State, name: str) -> Path:
+    """Return the file that stores the choice `name` for this CPU, QEMU and kernel."""
     return state.root / FOLDER / f"{name}-{this_machine.digest()}"

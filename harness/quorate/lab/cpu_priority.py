@@ -57,7 +57,7 @@ def pass_to_session(pid: int) -> None:
 
 
 def in_own_session() -> list[str]:
-    """Return words before a command that leads a new session. They do `pass_to_session` for it."""
+    """Return a prefix for a command that leads a new session, to do `pass_to_session` for it."""
     nice = os.getpriority(os.PRIO_PROCESS, 0)
     return ["sh", "-c", f'echo {nice} 2>/dev/null >/proc/self/autogroup; exec "$@"', "sh"]
 
@@ -89,6 +89,7 @@ def limiting_group(groups: str) -> str | None:
 
 
 def _own_groups() -> str:
+    """Return the text of /proc/self/cgroup, or "" without control groups."""
     file = PROC / "self/cgroup"
     return file.read_text() if file.exists() else ""
 

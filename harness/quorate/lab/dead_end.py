@@ -20,7 +20,9 @@ SETTINGS = {
 
 
 def add(plan: Plan) -> None:
-    """Add the routes, if the plan has an own VM. Call it in a new lab, once its networks exist.
+    """Add the routes that end the traffic of the plan's own VM, if it has one.
+
+    Call it in a new lab, once its networks exist.
 
     Raises:
         LabError: this thread is in no lab, or the kernel refuses a route.

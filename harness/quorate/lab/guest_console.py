@@ -50,7 +50,7 @@ class Port:
         pipe = self.log.with_suffix(".in")
         with suppress(libvirt.libvirtError, OSError):
             label = self._open_device()
-            for device in self._ask("query-chardev"):
+            for device in self._run_qmp("query-chardev"):
                 if (device["label"], device["filename"]) == (label, "file"):
                     self._add_input(device["label"], pipe)
             with os.fdopen(os.open(pipe, os.O_WRONLY | os.O_NONBLOCK), "wb") as typed:
@@ -66,7 +66,7 @@ class Port:
         with suppress(FileExistsError):
             pipe.with_suffix(".out").symlink_to(os.devnull)
         data = {"device": str(pipe.with_suffix("")), "logfile": str(self.log), "logappend": True}
-        self._ask("chardev-change", id=label, backend={"type": "pipe", "data": data})
+        self._run_qmp("chardev-change", id=label, backend={"type": "pipe", "data": data})
 
     def _open_device(self) -> str | None:
         """Return QEMU's character device behind the port, if the node holds that open.
@@ -74,12 +74,13 @@ class Port:
         `frontend-open` of query-chardev would do, but a change of the device resets it.
         """
         try:
-            tree = self._ask("human-monitor-command", **{"command-line": "info qtree"})
+            tree = self._run_qmp("human-monitor-command", **{"command-line": "info qtree"})
         except libvirt.libvirtError:  # the node is off
             return None
         return next((label for label, guest in OPEN.findall(tree) if guest == self._guest), None)
 
-    def _ask(self, command: str, **arguments: object) -> Any:
+    def _run_qmp(self, command: str, **arguments: object) -> Any:
+        """Run `command` on the QEMU monitor of the node, and return its result."""
         request = json.dumps({"execute": command, "arguments": arguments})
         answer = json.loads(libvirt_qemu.qemuMonitorCommand(self._machine, request, 0))
         if "error" in answer:

@@ -18,7 +18,7 @@ from quorate.lab.domain_xml import (
 )
 from quorate.lab.power_events import run_event_loop, subscribe
 from quorate.lab.saved_machine import restore, save
-from quorate.lab.suspension import bounded, paused, suspend
+from quorate.lab.suspension import call_with_time_limit, paused, suspend
 from quorate.plan.plan import Plan
 
 LIBVIRT_ERROR: type[Exception] = LabError
@@ -65,6 +65,7 @@ class Hypervisor:
             self._make_network(network_of(plan, name))
 
     def _make_network(self, xml: str) -> None:
+        """Define and start the network in `xml`. Raises LabError with the way out."""
         try:
             self._libvirt.networkDefineXML(xml).create()
         except libvirt.libvirtError as error:
@@ -86,7 +87,7 @@ class Hypervisor:
             raise LabError("the lab has ended") from None
 
     def subscribe(self, notify: Callable[[str, str], None]) -> int:
-        """See `Power.subscribe`. The changes are those of `power_events.subscribe`."""
+        """Call `notify(node, change)` for each change of power that `power_events` knows."""
         numbers = subscribe(self._libvirt, notify, self._booted)
         self._callbacks[numbers[0]] = numbers
         return numbers[0]
@@ -145,7 +146,7 @@ class Hypervisor:
         Raises:
             LabError: QEMU hangs, or the machine has lost its power.
         """
-        bounded(self._libvirt.lookupByName(name).suspend, self._threads)
+        call_with_time_limit(self._libvirt.lookupByName(name).suspend, self._threads)
 
     def unpause(self, name: str) -> None:
         """Let the machine's processors run again. Does nothing if it is not paused."""
@@ -237,7 +238,7 @@ class Hypervisor:
         Raises:
             LabError: a machine cannot be saved.
         """
-        self._each(lambda name: save(self._libvirt, name, memories[name]), memories)
+        self._call_in_parallel(lambda name: save(self._libvirt, name, memories[name]), memories)
 
     def restore(self, memories: dict[str, Path], here: Callable[[str], str] = str) -> None:
         """Restore saved machines, suspended, with the disks that their paths name now.
@@ -254,13 +255,13 @@ class Hypervisor:
             except (OSError, LookupError, libvirt.libvirtError) as error:
                 raise LabError(f"the saved {name} cannot be restored ({error}); {FORGET}") from None
 
-        self._each(restore_one, memories)
+        self._call_in_parallel(restore_one, memories)
 
     def power_off_all(self, names: Iterable[str]) -> None:
         """Cut the power of several machines in parallel."""
-        self._each(self.power_off, names)
+        self._call_in_parallel(self.power_off, names)
 
-    def _each(self, act: Callable[[str], object], names: Iterable[str]) -> None:
+    def _call_in_parallel(self, act: Callable[[str], object], names: Iterable[str]) -> None:
         """Call `act` for each name in parallel, and raise the first exception of any call."""
         for done in list(self._threads.map(act, names)):
             del done

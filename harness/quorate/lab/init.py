@@ -43,7 +43,7 @@ def main() -> None:
     _hide_host_network()
     _provide_emulator(folder)
     _start_clock(State(folder.parent, folder.name))
-    _command("ip", "link", "set", "lo", "up")
+    _run_command("ip", "link", "set", "lo", "up")
     # There is no route out of the lab. A router says so; dead_end.py makes that quick.
     Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
     libvirtd = _start_libvirtd(folder)
@@ -68,14 +68,14 @@ def _keep_priority() -> None:
 
 def _hide_host_libvirt(folder: Path) -> None:
     """Mount private folders over the host's libvirt. QEMU's capability cache is the lab's."""
-    _command("mount", "--make-rprivate", "/")
+    _run_command("mount", "--make-rprivate", "/")
     for place in ("/run", "/etc/libvirt", "/var/lib/libvirt", "/var/log/libvirt"):
         Path(place).mkdir(parents=True, exist_ok=True)
-        _command("mount", "-t", "tmpfs", "-o", "mode=0755", "tmpfs", place)
+        _run_command("mount", "-t", "tmpfs", "-o", "mode=0755", "tmpfs", place)
     cache = folder / "libvirt-cache"
     cache.mkdir(exist_ok=True)
     Path("/var/cache/libvirt").mkdir(parents=True, exist_ok=True)
-    _command("mount", "--bind", str(cache), "/var/cache/libvirt")
+    _run_command("mount", "--bind", str(cache), "/var/cache/libvirt")
     Path("/run/lock").mkdir()
     Path("/etc/libvirt/qemu.conf").write_text(QEMU_CONF)
     Path("/etc/libvirt/libvirtd.conf").write_text('auth_unix_rw = "none"\n')
@@ -87,9 +87,9 @@ def _hide_host_network() -> None:
     The rest of /sys stays, because a new one would lack the mounts of the control groups.
     """
     Path("/run/sys").mkdir()
-    _command("mount", "-t", "sysfs", "sysfs", "/run/sys")
+    _run_command("mount", "-t", "sysfs", "sysfs", "/run/sys")
     for place in ("/sys/class/net", "/sys/devices/virtual/net"):
-        _command("mount", "--bind", f"/run{place}", place)
+        _run_command("mount", "--bind", f"/run{place}", place)
 
 
 def _provide_emulator(folder: Path) -> None:
@@ -97,7 +97,7 @@ def _provide_emulator(folder: Path) -> None:
     write_emulator(EMULATOR.parent)
     lasting = write_emulator(folder / "emulator")
     if os.access(lasting, os.X_OK):  # not on a file system with `noexec`
-        _command("mount", "--bind", str(lasting), str(EMULATOR))
+        _run_command("mount", "--bind", str(lasting), str(EMULATOR))
 
 
 def _start_clock(state: State) -> None:
@@ -136,11 +136,12 @@ def _start_libvirtd(folder: Path) -> subprocess.Popen[bytes]:
         ["taskset", "--cpu-list", processor, "libvirtd"],
         stdin=subprocess.DEVNULL,
         stdout=subprocess.DEVNULL,
-        stderr=_log(folder),
+        stderr=_open_libvirtd_log(folder),
     )
 
 
 def _await_socket(libvirtd: subprocess.Popen[bytes]) -> None:
+    """Wait until `libvirtd` has made its socket, and exit if it ends or takes too long."""
     deadline = time.monotonic() + START_DEADLINE_S
     while not SOCKET.exists():
         if libvirtd.poll() is not None or time.monotonic() > deadline:
@@ -148,7 +149,8 @@ def _await_socket(libvirtd: subprocess.Popen[bytes]) -> None:
         time.sleep(0.02)
 
 
-def _log(folder: Path) -> int:
+def _open_libvirtd_log(folder: Path) -> int:
+    """Open an empty libvirtd.log in `folder`, and return its file descriptor."""
     return os.open(folder / "libvirtd.log", os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
 
 
@@ -161,7 +163,8 @@ def _reap(*_: object) -> None:
         pass
 
 
-def _command(*words: str) -> None:
+def _run_command(*words: str) -> None:
+    """Run the command `words`, which must succeed. Exit if it is not installed."""
     if shutil.which(words[0]) is None:
         sys.exit(f"{words[0]} is not installed")
     subprocess.run(words, check=True)

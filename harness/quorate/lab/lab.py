@@ -22,7 +22,7 @@ from quorate.lab import (
     this_machine,
 )
 from quorate.lab.capsule import Capsule, require_root
-from quorate.lab.checkpoint import Checkpoint, derived, discard_all, prune, unrestorable
+from quorate.lab.checkpoint import Checkpoint, derived_checkpoints, discard_all, prune, unrestorable
 from quorate.lab.fence_device import start_fence_device
 from quorate.lab.hypervisor import Hypervisor
 from quorate.lab.images import firmware, image
@@ -111,12 +111,13 @@ class Lab:
             raise InputError(why)
 
     def _image_for_proof(self, wanted: str) -> image.Image:
+        """Return the node image with which KVM is tried, for the acceleration `wanted`."""
         if self.unchanged and wanted != Acceleration.TCG:
             return image.for_nodes(self.state, self.unchanged)
         return self.node_image
 
     def emulate_instead(self, why: str) -> bool:
-        """Go on in emulation if `auto` chose KVM, and KVM may be at fault. Return whether."""
+        """Switch to emulation if `auto` chose KVM and KVM may be at fault. Return True if so."""
         if self._wanted_accel != "auto" or self.accel is not Acceleration.KVM or self.gone:
             return False
         if self.unchanged:
@@ -132,20 +133,20 @@ class Lab:
             accel.give_up_kvm(self.state, self._kvm_failure)
 
     def use(self, plan: Plan) -> None:
-        """Make this the plan of the lab, also for Vagrant and for other processes."""
+        """Make `plan` the plan of the lab, also for Vagrant and for other processes."""
         self.plan, self.found = plan, None
         lab_time.run_at(plan.clock_rate)
         resolve(plan, self.state.plan)
 
     @property
     def topology(self) -> Topology:
-        """See `Target.topology`."""
+        """The nodes, votes, rings and guests of the lab's cluster."""
         planned = self.plan.topology
         return planned.with_settings(self.found) if self.found else planned
 
     @property
     def timings(self) -> Timings:
-        """See `Target.timings`."""
+        """The cluster's timings with the lab's acceleration."""
         planned = self.plan.timings_with(self.accel)
         if vm := self.plan.own_vm:
             waits = ("patience_s", "rejoin_patience_s")
@@ -162,27 +163,27 @@ class Lab:
 
     @property
     def power(self) -> Hypervisor:
-        """See `Target.power`."""
+        """The nodes' power supply, which is the hypervisor."""
         return self.hypervisor
 
     @property
     def links(self) -> Cables:
-        """See `Target.links`."""
+        """The nodes' network cables."""
         return Cables(self.hypervisor, self.plan)
 
     @property
     def host(self) -> LabHost:
-        """See `Target.host`."""
+        """This machine, as the host that runs the nodes."""
         return LabHost(self.plan, self.state, self.capsule, self.hypervisor, self.shell)
 
     @property
     def folder(self) -> Path:
-        """See `Target.folder`."""
+        """The folder with this lab's files."""
         return self.state.folder
 
     @property
     def gone(self) -> str | None:
-        """See `Target.gone`."""
+        """Why the lab has ended, so that no test can run on it; None while it exists."""
         if self.capsule.running:
             return None
         why = "the lab was ended from outside"
@@ -203,7 +204,7 @@ class Lab:
     def boot(self, *, keep: bool) -> None:
         """Build and boot the machines in a new capsule, until every node answers over SSH."""
         discard_all(self.state)
-        self._start(keep=keep)
+        self._start_capsule(keep=keep)
         machines = Machines(self.state, self.plan)
         machines.prepare(self.capsule, self.node_image, self.guest_image, self.accel)
         self.hypervisor.define_pool(self.state.disks)
@@ -215,7 +216,7 @@ class Lab:
 
     def resume(self, *, keep: bool) -> None:
         """Restore the checkpoint in a new capsule."""
-        self._start(keep=keep)
+        self._start_capsule(keep=keep)
         self.checkpoint.define(self.hypervisor)
         dead_end.add(self.plan)
         start_fence_device(self.capsule, self.plan)
@@ -302,13 +303,13 @@ class Lab:
             LabError: there is no such frozen lab, or the checkpoint that its disks need is gone.
         """
         frozen = Checkpoint(self.state.frozen / name, self.state.disks)
-        bases = (self.checkpoint, *derived(self.state))
+        bases = (self.checkpoint, *derived_checkpoints(self.state))
         if not any(frozen.valid_for(base.identity or "") for base in bases):
             available = ", ".join(self.state.frozen_moments) or "nothing"
             raise LabError(f"nothing frozen as {name!r}; there is: {available}")
         self.accel = Acceleration.TCG if frozen.is_emulated else Acceleration.KVM
         self.clock.keep_setting()
-        self._start(keep=True)
+        self._start_capsule(keep=True)
         frozen.define(self.hypervisor)
         dead_end.add(self.plan)
         start_fence_device(self.capsule, self.plan)
@@ -316,15 +317,15 @@ class Lab:
         frozen.restore(self.hypervisor)
 
     def is_off(self, node: Node) -> bool:
-        """See `Target.is_off`."""
+        """Return whether `node` is known to have no power."""
         return not self.hypervisor.is_running(node.name)
 
     def redact(self, text: bytes) -> bytes:
-        """See `Target.redact`. Each secret of the lab is replaced by its name."""
+        """Return `text` with each secret of the lab replaced by its name."""
         return redact(text, self.state.keys)
 
     def run_later(self, command: Sequence[str], *, after: timedelta) -> subprocess.Popen[bytes]:
-        """See `Target.run_later`. A shell in the capsule sleeps until then."""
+        """Run `command` of quorate on this lab `after` that time, from a shell in the capsule."""
         options = ("--lab", self.state.name, "--lab-dir", self.state.root)
         words = map(str, (sys.executable, "-m", "quorate.cli", *command, *options))
         sleep = f"{shlex.join(self.clock.sleep)} {after.total_seconds():.0f}"
@@ -359,7 +360,8 @@ class Lab:
             if process := self.capsule.machine(name):
                 yield_processors(process)
 
-    def _start(self, *, keep: bool) -> None:
+    def _start_capsule(self, *, keep: bool) -> None:
+        """End the running lab, start a new capsule with a new clock, and connect to it."""
         self.down()
         self.state.last_words.unlink(missing_ok=True)
         self.clock.renew(self.plan.clock_rate, is_emulated=self.accel is Acceleration.TCG)

@@ -17,8 +17,8 @@ from quorate.lab.regions import (
     Replica,
     first_difference,
     missed_writes,
-    of_volume,
     regions_of,
+    regions_of_volume,
 )
 from quorate.lab.state import State
 from quorate.plan.elements import Guest, Node
@@ -43,12 +43,12 @@ class LabHost:
 
     @property
     def pid(self) -> int | None:
-        """See `Host.pid`. It is the capsule's PID 1, because libvirt makes each QEMU its child."""
+        """The id of the process whose children run the nodes: the capsule's PID 1, or None."""
         init = self.capsule.init
         return None if init is None else init.pid
 
     def neighbours(self) -> set[int]:
-        """See `Host.neighbours`. They are the other labs of this lab's folder."""
+        """Return the processes of the other labs in this lab's folder, and of their runs."""
         pids: set[int] = set()
         for other in self.state.others:
             for root in filter(None, (other.user, Capsule(other).init)):
@@ -57,29 +57,29 @@ class LabHost:
         return pids
 
     def consoles(self) -> Mapping[str, Path]:
-        """See `Host.consoles`."""
+        """Return each machine's console file: `alpha` for a node, `alpha-web` for a guest."""
         files = sorted(self.state.consoles.glob("*.log"), key=lambda file: file.stem)
         return {file.stem: file for file in files}
 
     @property
     def private(self) -> Path:
-        """See `Host.private`."""
+        """The folder for what the user's own VM shows. No report gets any of it."""
         return self.state.own_vm
 
     def console_of(self, node: Node, guest: Guest) -> Path:
-        """See `Host.console_of`."""
+        """Return the file with the console output of `guest` on `node`."""
         return self.state.console(node.name, guest.name, private=bool(guest.image))
 
     def logs(self) -> Mapping[str, Path]:
-        """See `Host.logs`."""
+        """Return the log files of the programs that run the nodes, by name."""
         return {name: self.state.folder / name for name in LOGS}
 
     def end_boot_delay(self, node: Node) -> None:
-        """See `Host.end_boot_delay`. The node's initrd waits for this key."""
+        """Let `node` boot on at once, by pressing the key for which its initrd waits."""
         self.hypervisor.press_enter(node.name)
 
     def compare_copies(self, sizes_mib: Mapping[str, int] | None = None) -> dict[str, int | None]:
-        """See `Host.compare_copies`."""
+        """Return by volume the first offset at which its copies differ. See `Host` for more."""
         with self._replicas(sizes_mib) as volumes:
             return {
                 name: first_difference(*(replica.now for replica in replicas.values()), size=size)
@@ -89,7 +89,7 @@ class LabHost:
     def missed_writes(
         self, volume: str, sizes_mib: Mapping[str, int] | None = None
     ) -> dict[int, str]:
-        """See `Host.missed_writes`."""
+        """Return the pages of `volume` that a replica may have missed. See `Host` for more."""
         with self._replicas(sizes_mib, with_saved=True) as volumes:
             if volume not in volumes:
                 raise LabError(f"the volume {volume} is gone from a data node")
@@ -123,8 +123,8 @@ class LabHost:
                         pieces |= thin_volumes(tables[node], dumps[node])
                     if name in pieces:
                         replicas[node] = Replica(
-                            now=of_volume(now[node], pieces[name], size),
-                            saved=of_volume(saved[node], pieces[name], size),
+                            now=regions_of_volume(now[node], pieces[name], size),
+                            saved=regions_of_volume(saved[node], pieces[name], size),
                         )
                 if len(replicas) == len(volume.nodes):
                     volumes[name] = replicas, size
@@ -139,14 +139,15 @@ class Cables:
         self._plan = plan
 
     def carrier(self, node: str, network: str) -> bool:
-        """See `Links.carrier`."""
+        """Return whether the cable of `node` on `network` is plugged, now and at its next start."""
         return self._hypervisor.carrier(node, self._mac(node, network))
 
     def set_carrier(self, node: str, network: str, *, up: bool) -> None:
-        """See `Links.set_carrier`."""
+        """Plug or pull the cable of `node` on `network`, now and for its next start."""
         self._hypervisor.set_carrier(node, self._mac(node, network), up=up)
 
     def _mac(self, node: str, network: str) -> str:
+        """Return the MAC address of the card that `node` has on `network`."""
         return self._plan.mac(self._plan.nodes[node], network)
 
 
@@ -188,6 +189,7 @@ def thin_volumes(table: str, dump: str) -> dict[str, Pieces]:
 
 
 def _volume_name(device: str) -> str:
+    """Return the logical volume in a `device` of dmsetup: `vg-my--web:` gives `my-web`."""
     return device.rstrip(":").replace("--", "\0").rpartition("-")[2].replace("\0", "-")
 
 

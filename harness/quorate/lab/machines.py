@@ -116,7 +116,7 @@ class Machines:
                 overlay(self.state.disks / f"{name}-{DATA}.qcow2", base)
         if shared_disk.users(self.plan):
             shared_disk.create(self.state.disks / shared_disk.FILE, self.plan)
-        self._write_values(capsule, node, accel)
+        self._write_vagrant_values(capsule, node, accel)
 
     def up(self) -> None:
         """Make and boot all machines, until each answers over SSH.
@@ -146,10 +146,12 @@ class Machines:
         run(["qemu-img", "create", "-q", "-f", "qcow2", data, size], hint=SEE_LOG)
 
     def _vagrant(self) -> vagrant.Vagrant:
-        return vagrant.Vagrant(VAGRANTFILE.parent, env=self._env, err_cm=self._errors)
+        """Return a client of Vagrant for this lab."""
+        return vagrant.Vagrant(VAGRANTFILE.parent, env=self._env, err_cm=self._open_error_log)
 
     @contextmanager
-    def _errors(self) -> Iterator[IO[str]]:
+    def _open_error_log(self) -> Iterator[IO[str]]:
+        """Yield the file that takes Vagrant's error output."""
         with self._log.open("w") as file:
             yield file
 
@@ -178,6 +180,7 @@ class Machines:
         overlay(self.state.disks / volume, node.disk)
 
     def _seed_media(self, guest: Image) -> None:
+        """Give each data node an overlay of the installation medium in the image `guest`."""
         for machine in self.plan.data_nodes:
             media = self.state.disks / f"{machine.name}-media.qcow2"
             overlay(media, guest.folder / "media.qcow2")
@@ -188,7 +191,8 @@ class Machines:
             for name in self.plan.nodes:
                 overlay(self.state.disks / f"{name}-system2.qcow2", node.disk)
 
-    def _write_values(self, capsule: Capsule, node: Image, accel: Acceleration) -> None:
+    def _write_vagrant_values(self, capsule: Capsule, node: Image, accel: Acceleration) -> None:
+        """Write the JSON file from which the Vagrantfile takes the settings of all machines."""
         nodes = self.plan.nodes.values()
         values = {
             "box": BOX,

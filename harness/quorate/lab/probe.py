@@ -58,7 +58,7 @@ def run_probe(
                 start_new_session=True,  # for the share of the CPUs that a node gets (sched(7))
             )
         try:
-            status = _wait(machine, file, limit_s)
+            status = _wait_for_exit(machine, file, limit_s)
         finally:
             machine.kill()
             machine.wait()
@@ -70,7 +70,8 @@ def run_probe(
     return text
 
 
-def _wait(machine: subprocess.Popen[bytes], console: Path, limit_s: float) -> int:
+def _wait_for_exit(machine: subprocess.Popen[bytes], console: Path, limit_s: float) -> int:
+    """Return the exit status of `machine`. Raise LabError if it pauses, or after `limit_s`."""
     end_s = time.monotonic() + limit_s
     while time.monotonic() < end_s:
         paused = PAUSED.search(console.read_text(errors="replace"))

@@ -55,7 +55,9 @@ def regions_of(disk: Path, *, saved: bool = False) -> list[Region]:
     ]
 
 
-def of_volume(disk: Sequence[Region], pieces: Mapping[int, int | None], size: int) -> list[Region]:
+def regions_of_volume(
+    disk: Sequence[Region], pieces: Mapping[int, int | None], size: int
+) -> list[Region]:
     """Return the regions of a volume, given those of its disk."""
     regions = []
     beginnings = sorted(begin for begin in pieces if begin < size)
@@ -140,21 +142,25 @@ def _differences(
 
 
 def _read_range(regions: Sequence[Region], at: int, length: int) -> bytes:
+    """Return `length` bytes from the offset `at` of the volume that consists of `regions`."""
     inside = regions[_index_after(regions, at) : _index_after(regions, at + length - 1)]
     borders = pairwise([at, *(region.begin for region in inside), at + length])
     return b"".join(_read(_region_from(regions, begin), end - begin) for begin, end in borders)
 
 
 def _index_after(regions: Sequence[Region], at: int) -> int:
+    """Return the index of the first of `regions` that begins after the offset `at`."""
     return bisect_right(regions, at, key=lambda region: region.begin)
 
 
 def _region_from(regions: Sequence[Region], at: int) -> Region:
+    """Return the part of a region that begins at the offset `at`."""
     begin, file, offset = regions[_index_after(regions, at) - 1]
     return Region(at, file, offset + at - begin) if file else Region(at)
 
 
 def _read(region: Region, length: int) -> bytes:
+    """Return the first `length` bytes of `region`. Where no file has them, they are zeros."""
     if not region.file:
         return bytes(length)
     with Path(region.file).open("rb") as file:

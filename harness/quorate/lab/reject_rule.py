@@ -11,7 +11,9 @@ REMEDY = (
 
 
 def require() -> None:
-    """Try such a rule in a network namespace of its own. Without iptables, libvirt uses nftables.
+    """Check that the kernel takes a REJECT rule, by trying one in a new network namespace.
+
+    Without iptables, libvirt uses nftables.
 
     Raises:
         LabError: it is refused.

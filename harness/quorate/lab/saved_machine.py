@@ -43,20 +43,20 @@ def save(connection: libvirt.virConnect, name: str, memory: Path) -> None:
     """
     state = _state_file(memory)
     try:
-        _save(connection, name, state, ignore="off")
+        _save_state(connection, name, state, ignore="off")
         memory.touch(mode=0o600)  # QEMU would let anyone read it
-        definition = _definition(connection, state)
+        definition = _saved_definition(connection, state)
         if uses_kvm(definition):
             return
         shared = with_memory(definition, memory, shared=True)
         connection.restoreFlags(state, shared, libvirt.VIR_DOMAIN_SAVE_PAUSED)
-        _save(connection, name, state, ignore="on")
+        _save_state(connection, name, state, ignore="on")
     except (libvirt.libvirtError, LookupError) as error:
         raise LabError(f"{name} cannot be saved ({error})") from None
 
 
 def files_of(memory: Path) -> tuple[Path, Path]:
-    """Return the two files of a saved machine."""
+    """Return the two files of the saved machine whose memory is in `memory`."""
     return memory, Path(_state_file(memory))
 
 
@@ -72,7 +72,7 @@ def restore(connection: libvirt.virConnect, memory: Path, here: Callable[[str], 
     """
     memory.stat()  # QEMU would make an empty file
     state = _state_file(memory)
-    definition = without_backing(here(_definition(connection, state)))
+    definition = without_backing(here(_saved_definition(connection, state)))
     if uses_kvm(definition):
         connection.restoreFlags(state, definition, libvirt.VIR_DOMAIN_SAVE_PAUSED)
         return
@@ -98,7 +98,7 @@ def with_memory(domain_xml: str, memory: Path, *, shared: bool) -> str:
     file = f"memory-backend-file,{backend[1]},share={share},mem-path={_escape_for_qemu(memory)}"
     words = ["-object", file, "-machine", "memory-backend=memory"]
     if not shared:
-        monitor = f"pipe,id=restore,path={_escape_for_qemu(_monitor(memory))}"
+        monitor = f"pipe,id=restore,path={_escape_for_qemu(_monitor_pipe(memory))}"
         words += ["-chardev", monitor, "-mon", "chardev=restore,mode=readline"]
     for argument in arguments.findall(f"{QEMU}arg"):
         arguments.remove(argument)
@@ -106,11 +106,13 @@ def with_memory(domain_xml: str, memory: Path, *, shared: bool) -> str:
     return etree.tostring(tree, encoding="unicode")
 
 
-def _definition(connection: libvirt.virConnect, state: str) -> str:
+def _saved_definition(connection: libvirt.virConnect, state: str) -> str:
+    """Return the machine's XML that is stored in the file `state`."""
     return str(connection.saveImageGetXMLDesc(state, libvirt.VIR_DOMAIN_XML_SECURE))
 
 
-def _save(connection: libvirt.virConnect, name: str, state: str, *, ignore: str) -> None:
+def _save_state(connection: libvirt.virConnect, name: str, state: str, *, ignore: str) -> None:
+    """Save the machine `name` to the file `state`. `ignore` is QEMU's switch for shared memory."""
     domain = connection.lookupByName(name)
     hmp = libvirt_qemu.VIR_DOMAIN_QEMU_MONITOR_COMMAND_HMP
     if error := libvirt_qemu.qemuMonitorCommand(domain, f"{IGNORE_SHARED} {ignore}", hmp).strip():
@@ -125,7 +127,7 @@ def _first_command(memory: Path, command: str) -> Iterator[None]:
     QEMU reads it when its main loop begins. libvirt starts the restore later, because it first
     waits for several answers from its own monitor.
     """
-    monitor = _monitor(memory)
+    monitor = _monitor_pipe(memory)
     ends = [monitor.with_name(f"{monitor.name}.{end}") for end in ("in", "out")]
     for end in ends:
         with suppress(FileExistsError):
@@ -139,10 +141,11 @@ def _first_command(memory: Path, command: str) -> Iterator[None]:
 
 
 def _state_file(memory: Path) -> str:
+    """Return the file with the state of the devices, which lies beside `memory`."""
     return str(memory.with_suffix(".state"))
 
 
-def _monitor(memory: Path) -> Path:
+def _monitor_pipe(memory: Path) -> Path:
     """Return the path of a pipe, to which QEMU appends .in and .out."""
     return memory.with_suffix(".monitor")
 

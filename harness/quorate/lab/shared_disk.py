@@ -17,7 +17,7 @@ SBD_MIB = 4
 
 
 def users(plan: Plan) -> list[str]:
-    """Return the machines that see the disk. With SBD, an arbitrator needs it too."""
+    """Return the machines that see the shared disk. With SBD, an arbitrator needs it too."""
     nodes = plan.members if plan.fencing.watchdog_s else plan.data_nodes
     return [node.name for node in nodes] if plan.storage == "shared-disk" else []
 

@@ -34,7 +34,7 @@ class State:
 
     def __post_init__(self) -> None:
         """Raise InputError for a name or root that cannot be used."""
-        if not _is_name(self.name):
+        if not _is_lab_name(self.name):
             raise InputError(f"--lab {self.name!r}: {WRONG_NAME}")
         _check_root(self.root)
 
@@ -201,14 +201,16 @@ def labs(root: Path) -> list[str]:
         InputError: `root` cannot be used as a folder of labs.
     """
     _check_root(root)
-    return sorted(filter(_is_name, (file.parent.name for file in root.glob("*/lock"))))
+    return sorted(filter(_is_lab_name, (file.parent.name for file in root.glob("*/lock"))))
 
 
-def _is_name(name: str) -> bool:
+def _is_lab_name(name: str) -> bool:
+    """Return whether a lab may be called `name`."""
     return NAME.fullmatch(name) is not None and name != "images"
 
 
 def _check_root(root: Path) -> None:
+    """Raise InputError unless `root` can be the folder of the labs."""
     if not LAB_PATH.fullmatch(str(root)):
         why = "write a path of letters, digits, spaces and ./:+@=~()-"
         raise InputError(f"--lab-dir {root}: {why}")

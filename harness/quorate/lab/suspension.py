@@ -33,7 +33,7 @@ def suspend(domains: Domains, threads: Executor) -> None:
     """
     deadline = time.monotonic() + SUSPEND_LIMIT_S
     while time.monotonic() < deadline:
-        if bounded(lambda: _suspend_asleep(domains), threads):
+        if call_with_time_limit(lambda: _suspend_asleep(domains), threads):
             return
         time.sleep(SUSPEND_PAUSE_S)
     raise LabError("no moment at which all machines sleep: end other work on this host")
@@ -56,8 +56,8 @@ def paused(domains: Domains) -> Iterator[None]:
         yield
 
 
-def bounded[T](act: Callable[[], T], threads: Executor) -> T:
-    """Call `act` in a thread and return its result, within `ANSWER_LIMIT_S`.
+def call_with_time_limit[T](act: Callable[[], T], threads: Executor) -> T:
+    """Call `act` in a thread and return its result, waiting at most `ANSWER_LIMIT_S`.
 
     During a failover QEMU 7.2 was seen to hang forever in such a stop. `power_off` then ends the
     machine, and the thread with it.

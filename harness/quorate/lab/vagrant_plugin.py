@@ -14,6 +14,7 @@ def users_plugin() -> object | None:
 
 
 def _plugin_in(home: Path) -> object | None:
+    """Return the entry of vagrant-libvirt in the `plugins.json` of `home`, or None."""
     try:
         entry: object = json.loads((home / "plugins.json").read_text())["installed"][PLUGIN]
     except OSError, ValueError, LookupError, TypeError:

@@ -134,7 +134,7 @@ def test_replicas_are_compared_where_one_has_written(planned, state, monkeypatch
         overlay(state.disks / name, own_image.base_disk(state, plan, plan.own_vm))
         sh(f"qemu-io -c '{write}' {name}", state.disks)
         overlay(top := state.disks / f"{name}.top", state.disks / name)
-        volumes.append(regions.of_volume(regions.regions_of(top), {0: MIB}, 304 * MIB))
+        volumes.append(regions.regions_of_volume(regions.regions_of(top), {0: MIB}, 304 * MIB))
     monkeypatch.setattr(regions, "_read", lambda at, n: lengths.append(n) or read(at, n))
     assert regions.first_difference(*volumes, size=304 * MIB) == differs
     assert sum(lengths) <= 2 * 2**16
