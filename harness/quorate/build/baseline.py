@@ -33,12 +33,12 @@ class LabBaseline:
 
     @property
     def identity(self) -> str | None:
-        """See `Baseline.identity`."""
+        """The unique name of the checkpoint; None if there is none."""
         return self._lab.checkpoint.identity if self.restores else None
 
     @property
     def is_unchanged(self) -> bool:
-        """See `Baseline.is_unchanged`."""
+        """Whether the nodes are as they were saved: none has got a command since `begin_test`."""
         return self.restores and self._lab.shell.commands == self._commands
 
     @property
@@ -47,7 +47,7 @@ class LabBaseline:
         return self._touched
 
     def begin_test(self) -> None:
-        """See `Baseline.begin_test`."""
+        """Return the lab to the state from which every test starts. See `Baseline.begin_test`."""
         touched, self._touched = self._touched, True
         if self.restores and self._distrusted:
             self.go_without(self._distrusted)
@@ -88,19 +88,20 @@ class LabBaseline:
             raise LabError(f"the cluster cannot be built: {first_line(error)}") from None
 
     def distrust(self, why: str) -> None:
-        """See `Baseline.distrust`. A cluster that was built anew and does not settle is broken."""
+        """Note `why` the cluster does not settle. If it was built anew, the lab is broken."""
         self._distrusted = why
         if not self.restores:
             self.broken = why
 
     def freeze(self, name: str) -> None:
-        """See `Baseline.freeze`."""
+        """Save the lab's present state as `name` for inspection, and then restore the lab."""
         if not self.restores:
             raise LabError("a lab without a checkpoint cannot be frozen")
         self._lab.freeze(name)
         self._touched = False
 
     def _put_in_order(self) -> None:
+        """Bring back what the last test has left. If that fails, build the cluster anew."""
         try:
             with reporter.step("putting the cluster in order"):
                 put_in_order(self._lab)

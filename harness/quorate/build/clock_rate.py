@@ -27,6 +27,7 @@ def use_with_clock(lab: Lab, plan: Plan) -> None:
 
 
 def _slowness(lab: Lab) -> float:
+    """Return how slow this machine emulates. It is measured unless a lab has done that."""
     if known := speed.known_slowness(lab.state):
         return known
     with lab.state.measuring():
@@ -34,6 +35,7 @@ def _slowness(lab: Lab) -> float:
 
 
 def _measure_slowness(lab: Lab) -> float:
+    """Measure, store and print how slow this machine emulates; `SLOWEST` if that fails."""
     try:
         slowness = speed.measure_slowness(lab.node_image)
     except LabError as error:

@@ -74,7 +74,7 @@ def living_cluster(
             bring_up()
         lab.note_built()
         if changed != unchanged or any(change.acts for change in changes):
-            _change(lab, changes, changed, saves=baseline.restores)
+            _apply_changes(lab, changes, changed, saves=baseline.restores)
 
     lab.baseline = baseline = LabBaseline(lab, make, restores=restores)
     try:
@@ -87,7 +87,7 @@ def _restore_or_build(lab: Lab, *, keep: bool) -> None:
     """Restore the lab's checkpoint, or another lab's. If none fits, build a cluster and save it."""
     lab.checkpoint = Checkpoint(lab.state.checkpoint, lab.state.disks)  # it may be a derived one
     if not _try_restore(lab, keep=keep):
-        with lab.state.building(lab.digest(_digest())):
+        with lab.state.building(lab.digest(_checkpoint_digest())):
             if not _try_take_over(lab, keep=keep):
                 with reporter.counting(_count_steps(lab) + 1):
                     _build(lab, keep=keep)
@@ -100,7 +100,7 @@ def _try_restore(lab: Lab, *, keep: bool) -> bool:
     This waits only until the guests serve. A test that needs a settled cluster waits for that in
     its fixtures, because the first login to a node that was just restored takes about 2 s.
     """
-    if not lab.checkpoint.valid_for(lab.digest(_digest())):
+    if not lab.checkpoint.valid_for(lab.digest(_checkpoint_digest())):
         return False
     with reporter.step("restoring the checkpoint"):
         try:
@@ -120,7 +120,7 @@ def _try_restore(lab: Lab, *, keep: bool) -> bool:
 
 def _try_take_over(lab: Lab, *, keep: bool) -> bool:
     """Restore a copy of another lab's checkpoint. Return False if there is none that fits."""
-    if not lab.take_over(_digest()):
+    if not lab.take_over(_checkpoint_digest()):
         return False
     lab.down()  # its fence device has a key of its own
     return _try_restore(lab, keep=keep)
@@ -133,6 +133,7 @@ def _count_steps(lab: Lab) -> int:
 
 
 def _build(lab: Lab, *, keep: bool) -> None:
+    """Boot the machines of `lab`, install the stack, and wait until the cluster has settled."""
     lab.boot(keep=keep)
     _check_rate(lab)
     build(lab, load_stack(lab.plan.stack))
@@ -181,7 +182,7 @@ def _save(lab: Lab) -> None:
     """
     lab.shell.each(lab.plan.data_nodes, AgentControl(lab).start)
     with _checking_nodes_survive(lab) if lab.accel is Acceleration.KVM else nullcontext():
-        lab.save(_digest())
+        lab.save(_checkpoint_digest())
     try:
         verify_serving(lab, lab.timings.restored_patience)
     except ClusterError as error:
@@ -208,7 +209,7 @@ def _checking_nodes_survive(lab: Lab) -> Iterator[None]:
         raise Unrestorable(f"after a restore, {error}") from None
 
 
-def _digest() -> str:
+def _checkpoint_digest() -> str:
     """Return a digest of what the checkpoint holds: the stack and the running agents."""
     return f"{digest()}-{agent_digest()}"
 
@@ -225,7 +226,7 @@ def _all_equal(lab: Lab) -> Callable[[Mapping[str, int | None]], bool]:
     )
 
 
-def _change(lab: Lab, changes: Sequence[Change], plan: Plan, *, saves: bool) -> None:
+def _apply_changes(lab: Lab, changes: Sequence[Change], plan: Plan, *, saves: bool) -> None:
     """Apply the changes to the cluster. With `saves`, restore them from their derived checkpoint.
 
     Raises:

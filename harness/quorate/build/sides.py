@@ -102,6 +102,7 @@ def _has_other_machines(unchanged: Plan, changed: Plan) -> bool:
 
 
 def _is_among(key: str, patterns: Sequence[str]) -> bool:
+    """Return whether the dotted `key`, or a key above it, matches one of `patterns`."""
     return any(fnmatch(f"{key}.", f"{pattern}.*") for pattern in patterns)
 
 

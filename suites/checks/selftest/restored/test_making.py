@@ -66,7 +66,9 @@ def test_no_power_cut_undoes_the_build(making, monkeypatch):
 
 def test_no_power_cut_undoes_a_change(making):
     making.shell.answer("touch")
-    module._change(making, [Change(title="a file", nodes="touch /a")], making.plan, saves=False)
+    module._apply_changes(
+        making, [Change(title="a file", nodes="touch /a")], making.plan, saves=False
+    )
     commands = [command for _, command in making.shell.asked]
     assert synced(making) == ["alpha", "arbiter", "bravo"]
     assert "touch /a" not in commands[commands.index("sync") :]
