@@ -87,16 +87,17 @@ class AgentControl:
 
         Result and arguments are those of `start`.
         """
-        return self._run(node, f"{BEGIN}; {START}", port)
+        return self._run_start_script(node, f"{BEGIN}; {START}", port)
 
     def start(self, node: Node, port: int = PORT) -> Measured:
         """Start the agent unless it runs already. It sends its lines to `port` of the lab's host.
 
         `output` of the result is `STARTED` or `RUNNING`.
         """
-        return self._run(node, START, port)
+        return self._run_start_script(node, START, port)
 
-    def _run(self, node: Node, script: str, port: int) -> Measured:
+    def _run_start_script(self, node: Node, script: str, port: int) -> Measured:
+        """Run `script`, which starts the agent for `port`, on `node`, and measure its clock."""
         topology = self._target.topology
         host, watched = topology.gateways["mgmt"], shlex.join(watched_in(topology))
         first = script.format(script=shlex.quote(SCRIPT), host=host, port=port, watched=watched)

@@ -68,12 +68,12 @@ def events(
         yield NodeSample(
             at_s=at_s,
             **life._asdict(),
-            runs=_processes(sample["runs"], names, monotonic),
+            runs=_parse_processes(sample["runs"], names, monotonic),
             open=_guests(sample["open"], topology),
             primary=_guests(sample["primary"], topology),
-            signs=_signs(sample["signs"] or "", topology),
+            signs=_parse_signs(sample["signs"] or "", topology),
         )
-        yield from _loads(sample["served"] or "", names, life, at_s)
+        yield from _parse_guest_loads(sample["served"] or "", names, life, at_s)
         if sample["free_mib"]:
             yield _node_load(sample, life, at_s)
     elif kind == storage.name and storage.read_change:
@@ -101,12 +101,15 @@ def signs_of(topology: Topology) -> list[tuple[str, str]]:
     return [(name, sign) for name, guest in topology.guests.items() for sign in guest.signs]
 
 
-def _signs(numbers: str, topology: Topology) -> tuple[tuple[str, str], ...]:
+def _parse_signs(numbers: str, topology: Topology) -> tuple[tuple[str, str], ...]:
+    """Return the guest and the sign for each of an agent's `numbers`, such as `0,2`."""
     reported = numbers.split(",")
     return tuple(pair for number, pair in enumerate(signs_of(topology)) if str(number) in reported)
 
 
-def _loads(served: str, names: Mapping[str, str], life: Life, at_s: float) -> Iterator[GuestLoad]:
+def _parse_guest_loads(
+    served: str, names: Mapping[str, str], life: Life, at_s: float
+) -> Iterator[GuestLoad]:
     """Parse `web/1234:6.279+5.748,...`: run time and wait, in seconds, of each process."""
     for load in SERVED.finditer(served):
         yield GuestLoad(
@@ -120,6 +123,7 @@ def _loads(served: str, names: Mapping[str, str], life: Life, at_s: float) -> It
 
 
 def _node_load(sample: re.Match[str], life: Life, at_s: float) -> NodeLoad:
+    """Return the load that an agent's `sample` line reports, as an event."""
     return NodeLoad(
         at_s=at_s,
         **life._asdict(),
@@ -131,7 +135,7 @@ def _node_load(sample: re.Match[str], life: Life, at_s: float) -> NodeLoad:
     )
 
 
-def _processes(
+def _parse_processes(
     runs: str, names: Mapping[str, str], monotonic: Callable[[float], float]
 ) -> tuple[Qemu, ...]:
     """Parse `web/1234@1795386596.47,...`. The same guest may be listed twice."""

@@ -36,6 +36,7 @@ class UdpTransport:
 
     @cached_property
     def _socket(self) -> socket.socket:
+        """The UDP socket to which the agents send their lines."""
         return socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 
     def open(self) -> None:
@@ -65,6 +66,7 @@ class UdpTransport:
         return self._control.read(node)
 
     def _start_agent(self, node: Node, *, begins: bool = False) -> None:
+        """Start the agent of `node`, and note its clock. With `begins`, drop its earlier lines."""
         self._require_awake(node)
         start = self._control.begin if begins else self._control.start
         measured = start(node, self._socket.getsockname()[1])
@@ -74,11 +76,13 @@ class UdpTransport:
         self._log.note_sign_of_life(node)
 
     def _require_awake(self, node: Node) -> None:
+        """Raise Unreachable if `node` has no power or still boots."""
         self._control.require_power(node)
         if is_silent(self._log.timeline, node.name):
             raise Unreachable(f"{node}: it boots")
 
     def _listen(self) -> None:
+        """Note each line that an agent sends, until the transport is closed."""
         self._socket.settimeout(0.5)
         while not self._end.is_set():
             try:

@@ -90,7 +90,7 @@ class NodeAgents(Observer):
 
     def collect(self) -> None:
         """Measure the clocks again, and note the lines that did not arrive."""
-        remaining = self._target.shell.each(self._nodes, self._remaining)
+        remaining = self._target.shell.each(self._nodes, self._remaining_lines)
         for node in self._nodes:
             for line in remaining[node.name].splitlines():
                 self._log.note_line(node, line)
@@ -109,7 +109,8 @@ class NodeAgents(Observer):
                 if not isinstance(gap, Unreachable):
                     return  # another attempt would fail alike
 
-    def _remaining(self, node: Node) -> str:
+    def _remaining_lines(self, node: Node) -> str:
+        """Return the lines that `node` has stored. If it cannot be asked, note a gap."""
         try:
             return self._transport.collect(node)
         except LabError as gap:

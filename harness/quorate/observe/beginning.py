@@ -39,25 +39,27 @@ def load(target: Target) -> dict[str, NodeState] | None:
         stored = Beginning.model_validate_json((target.folder / FILE).read_bytes())
     except OSError, ValidationError:
         return None
-    fits = (stored.checkpoint, stored.reader) == (_identity(target), _reader())
+    fits = (stored.checkpoint, stored.reader) == (_checkpoint_identity(target), _digest_of_reader())
     return stored.states if fits and stored.states.keys() == target.topology.nodes.keys() else None
 
 
 def store(target: Target, states: Mapping[str, NodeState]) -> None:
     """Store the state of every node for later tests. Does nothing without a checkpoint."""
-    identity = _identity(target)
+    identity = _checkpoint_identity(target)
     if identity is None:
         return
-    stored = Beginning(checkpoint=identity, reader=_reader(), states=dict(states))
+    stored = Beginning(checkpoint=identity, reader=_digest_of_reader(), states=dict(states))
     part = (target.folder / FILE).with_suffix(".part")
     with suppress(OSError):  # the file only saves time
         part.write_text(stored.model_dump_json(indent=1))
         part.replace(target.folder / FILE)
 
 
-def _reader() -> str:
+def _digest_of_reader() -> str:
+    """Return a digest of the code that reads a node's state."""
     return hashlib.sha256(Path(node_state.__file__).read_bytes()).hexdigest()
 
 
-def _identity(target: Target) -> str | None:
+def _checkpoint_identity(target: Target) -> str | None:
+    """Return the id of the checkpoint of `target`, or None if it has none."""
     return target.baseline.identity if Capability.BASELINE in target.capabilities else None

@@ -129,10 +129,12 @@ def halts_of(timeline: Timeline, node: str) -> tuple[Stretch, ...]:
 
 
 def _halted_s(halts: Iterable[Stretch], until_s: float) -> float:
+    """Return the seconds of all `halts` that had ended by `until_s`."""
     return sum(halt.length_s for halt in halts if halt.until_s <= until_s)
 
 
 def _readings(ask: Callable[[], float]) -> Iterable[Clock]:
+    """Yield several measurements of the clock whose time `ask` returns."""
     for _ in range(ATTEMPTS):
         asked_s = lab_time.now_s()
         answer_s = ask()

@@ -58,6 +58,7 @@ class Consoles(Observer):
         return self._target.redact(complete).decode(errors="replace")
 
     def _note_gap(self, machine: str, reason: str) -> None:
+        """Note that the console of `machine` was not observed, and why."""
         self._timeline.note(Blind(observer=self.name, part=machine, reason=reason))
 
 

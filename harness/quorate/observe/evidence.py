@@ -74,9 +74,10 @@ class Evidence:
         if not self._target.gone:
             topology = self._target.topology  # an inventory has no login for a quorum device
             nodes = (topology.machines if self._sees_host else topology.nodes).values()
-            self._target.shell.each(nodes, lambda node: self._ask(node, folder))
+            self._target.shell.each(nodes, lambda node: self._collect_from_node(node, folder))
 
-    def _ask(self, node: Node, folder: Path) -> None:
+    def _collect_from_node(self, node: Node, folder: Path) -> None:
+        """Write the scheduler inputs, command outputs and VM definitions of `node` to `folder`."""
         if self._target.is_off(node):
             (folder / f"{node}-is-off").touch()
             return
@@ -110,17 +111,21 @@ class Evidence:
         file.write_bytes(self._target.redact(text))
 
     def _consoles(self) -> Mapping[str, Path]:
+        """Return the console file of each machine; none if the target shows no host."""
         return self._target.host.consoles() if self._sees_host else {}
 
     def _logs(self) -> Mapping[str, Path]:
+        """Return the log files of the target's host by name; none if it shows no host."""
         return self._target.host.logs() if self._sees_host else {}
 
     @property
     def _sees_host(self) -> bool:
+        """Whether the target gives access to the host of its machines, as a lab does."""
         return Capability.HOST in self._target.capabilities
 
 
 def _content(file: Path) -> bytes:
+    """Return the bytes of `file`, or none if it is missing."""
     return file.read_bytes() if file.exists() else b""
 
 

@@ -83,10 +83,10 @@ class FinalState(Observer):
         """
         stored = beginning.load(self._target) if self._of_checkpoint else None
         self._beginning = stored or self._ask_all(VERSIONS + QUERY)
-        states = _states(self._beginning)
+        states = _known_states(self._beginning)
         if self._of_checkpoint and not stored and states.keys() == self._beginning.keys():
             beginning.store(self._target, states)
-        self._note("beginning", self._beginning)
+        self._note_states("beginning", self._beginning)
         for node, state in states.items():
             self._timeline.note(Versions(node=node, found=state.versions))
 
@@ -98,17 +98,19 @@ class FinalState(Observer):
             with ThreadPoolExecutor(1, thread_name_prefix=self.name) as beside:
                 copies = beside.submit(self._compare_copies)
                 sentence = "every node is as it was at the beginning"
-                self._note("end", _last_answer(sentence, self._ask_all, self._is_as_before))
+                self._note_states("end", _last_answer(sentence, self._ask_all, self._is_as_before))
                 copies.result()
         except (LabError, OSError) as error:
             reason = f"the final state cannot be seen: {first_line(error)}"
             self._timeline.note(Failure(reason=reason, blame="lab"))
 
     def _ask_all(self, query: str = QUERY) -> dict[str, Answer]:
-        ask = partial(self._ask, query=query)
+        """Run `query` on all nodes at once, and return the state of each by its name."""
+        ask = partial(self._ask_node, query=query)
         return self._target.shell.each(self._target.topology.nodes.values(), ask)
 
-    def _ask(self, node: Node, query: str) -> Answer:
+    def _ask_node(self, node: Node, query: str) -> Answer:
+        """Run `query` on `node`, and return its state, or why that is unknown."""
         try:
             if self._target.is_off(node):
                 raise Unreachable(f"{node}: no power")
@@ -117,7 +119,8 @@ class FinalState(Observer):
         except (ShellError, Unreadable) as error:
             return Unknown(first_line(error))
 
-    def _note(self, moment: Moment, answers: Mapping[str, Answer]) -> None:
+    def _note_states(self, moment: Moment, answers: Mapping[str, Answer]) -> None:
+        """Note each node's configuration and traces in `answers`, or a gap if they are unknown."""
         for node, answer in answers.items():
             if isinstance(answer, Unknown):
                 self._note_blind(node, answer.reason)
@@ -130,11 +133,12 @@ class FinalState(Observer):
             self._timeline.note(Traces(moment=moment, node=node, found=answer.traces))
 
     def _note_blind(self, part: str, reason: str) -> None:
+        """Note that `part`, a node or a guest, was not observed, and why."""
         self._timeline.note(Blind(observer=self.name, part=part, reason=reason))
 
     def _is_as_before(self, answers: Mapping[str, Answer]) -> bool:
         """Return whether every node answers, all CIBs are equal, and nothing is new."""
-        states, before = _states(answers), _states(self._beginning)
+        states, before = _known_states(answers), _known_states(self._beginning)
         return (
             states.keys() == answers.keys()
             and all(
@@ -144,11 +148,12 @@ class FinalState(Observer):
         )
 
     def _compare_copies(self) -> None:
+        """Compare both replicas of each guest's disk, and note where they differ."""
         topology = self._target.topology
         if Capability.HOST not in self._target.capabilities or not replicated(topology):
             return
         differ = _last_answer(
-            "both copies of each disk are equal", self._differences, _none_differs
+            "both copies of each disk are equal", self._first_differing_offsets, _none_differs
         )
         if isinstance(differ, Unknown):
             for guest in topology.disks:
@@ -166,7 +171,8 @@ class FinalState(Observer):
         for guest in topology.disks.keys() - differ.keys():
             self._note_blind(guest, "it has no linear or thin volume on both data nodes")
 
-    def _differences(self) -> dict[str, int | None] | Unknown:
+    def _first_differing_offsets(self) -> dict[str, int | None] | Unknown:
+        """Return by volume the first offset at which its replicas differ; None if they do not."""
         try:
             return self._target.host.compare_copies(*self._sizes())
         except ShellError as error:
@@ -194,7 +200,8 @@ class FinalState(Observer):
         return [change.topology.sizes_mib for change in self._timeline.of(TopologyChanged)[-1:]]
 
 
-def _states(answers: Mapping[str, Answer]) -> dict[str, NodeState]:
+def _known_states(answers: Mapping[str, Answer]) -> dict[str, NodeState]:
+    """Return `answers` without the nodes whose state is unknown."""
     return {node: answer for node, answer in answers.items() if isinstance(answer, NodeState)}
 
 
@@ -210,6 +217,7 @@ def _is_restored(before: NodeState, after: NodeState) -> bool:
 
 
 def _none_differs(offsets: Mapping[str, int | None] | Unknown) -> bool:
+    """Return whether `offsets` are known, and show equal replicas for each volume."""
     if isinstance(offsets, Unknown):
         return False
     return all(offset is None for offset in offsets.values())

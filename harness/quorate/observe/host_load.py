@@ -73,12 +73,12 @@ class HostLoad(Observer):
         self._lab_s = 0.0
         self._sampled_s = time.monotonic(), lab_time.now_s()
         self._end = threading.Event()
-        self._thread = observer_thread(self.name, self._run, timeline)
+        self._thread = observer_thread(self.name, self._note_load_repeatedly, timeline)
 
     def start(self) -> None:
-        """See `Observer.start`."""
+        """Begin to measure the load of this machine."""
         try:
-            self._find()
+            self._find_qemus()
         except OSError as error:
             raise LabError(f"the lab's processes cannot be seen: {error}") from None
         self._lab_s = 0.0
@@ -96,20 +96,21 @@ class HostLoad(Observer):
             raise LabError(str(error)) from None
 
     def stop(self) -> None:
-        """See `Observer.stop`."""
+        """Stop measuring the load. May be called again."""
         self._end.set()
         if self._thread.is_alive():
             self._thread.join()
         while self._qemus:
             self._qemus.pop().close()
 
-    def _run(self) -> None:
+    def _note_load_repeatedly(self) -> None:
+        """Sample the QEMU processes, and note the load once in each `PERIOD`, until stopped."""
         last = self._reading()
         while not lab_time.wait(self._end.wait, SAMPLE):
-            self._sample()
+            self._sample_qemus()
             if lab_time.now_s() - last.at_s >= PERIOD.total_seconds():
                 with suppress(OSError):  # a process ended meanwhile; the next pass skips it
-                    self._find()
+                    self._find_qemus()
                 now = self._reading()
                 load = load_between(last, now, processors=psutil.cpu_count() or 1)
                 self._timeline.note(load.model_copy(update={"busiest": self._busiest(load)}))
@@ -123,7 +124,8 @@ class HostLoad(Observer):
         self._strangers.forget()
         return ""
 
-    def _sample(self) -> None:
+    def _sample_qemus(self) -> None:
+        """Read the CPU times of each QEMU process, and drop those that have ended."""
         (real_s, lab_s), at_s = self._sampled_s, time.monotonic()
         self._sampled_s = at_s, lab_time.now_s()
         rate = (self._sampled_s[1] - lab_s) / (at_s - real_s)
@@ -135,7 +137,7 @@ class HostLoad(Observer):
                 self._qemus.remove(qemu)
                 qemu.close()
 
-    def _find(self) -> None:
+    def _find_qemus(self) -> None:
         """Find the QEMU process of each node without one. Its time since its start counts."""
         pid = self._target.host.pid
         missing = set(self._target.topology.machines) - {
@@ -145,9 +147,10 @@ class HostLoad(Observer):
             return
         for node, process in qemus_below(pid):
             if node in missing:
-                self._add(QemuTime(node, process))
+                self._add_qemu(QemuTime(node, process))
 
-    def _add(self, qemu: QemuTime) -> None:
+    def _add_qemu(self, qemu: QemuTime) -> None:
+        """Watch `qemu` from now on if it is new and has virtual CPUs; else close it."""
         at_s, known = time.monotonic(), {of.pid for of in self._qemus}
         if qemu.ready and qemu.pid not in known and qemu.sample(at_s):
             self._lab_s += qemu.used_s
@@ -156,6 +159,7 @@ class HostLoad(Observer):
             qemu.close()
 
     def _reading(self) -> Reading:
+        """Return the present CPU times of this machine, of the lab, and of each node."""
         cpu, serving = psutil.cpu_times(), [qemu for qemu in self._qemus if qemu.serving]
         page = adaptive_page()
         return Reading(
@@ -195,6 +199,7 @@ def load_between(last: Reading, now: Reading, *, processors: int) -> events.Host
 
 
 def _pacing(last: Reading, now: Reading) -> Pacing | None:
+    """Return how the lab's clock ran between two readings; None if its rate is fixed."""
     if not (last.totals and now.totals):
         return None
     lab_s = now.at_s - last.at_s

@@ -42,11 +42,11 @@ class IcmpProbe(Observer):
         self._timeline = timeline
         self._asked: dict[tuple[str, int], float] = {}
         self._end = threading.Event()
-        self._thread = observer_thread(self.name, self._run, timeline)
+        self._thread = observer_thread(self.name, self._ask_and_close, timeline)
         self._identity = os.getpid() & 0xFFFF
 
     def start(self) -> None:
-        """See `Observer.start`. Returns when each guest has answered once."""
+        """Begin to send echo requests, and return when each guest has answered once."""
         try:
             self._socket = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP)
         except OSError as error:
@@ -63,40 +63,44 @@ class IcmpProbe(Observer):
         )
 
     def before_fault(self) -> None:
-        """See `Observer.before_fault`. From now on, echoes show when the outage begins."""
+        """Send echo requests more often, so that they show when the outage begins."""
         self._prepared = True
 
     def stop(self) -> None:
-        """See `Observer.stop`."""
+        """Stop sending echo requests. May be called again."""
         self._end.set()
         if self._thread.is_alive():
             self._thread.join()
 
-    def _run(self) -> None:
+    def _ask_and_close(self) -> None:
+        """Send echo requests until the probe is stopped, and then close the socket."""
         with self._socket:
             self._ask_repeatedly()
 
     def _ask_repeatedly(self) -> None:
+        """Send an echo request to each guest in each period, and note what becomes of it."""
         due_s, number = lab_time.now_s(), 0
         while not self._end.is_set():
             number = (number + 1) & 0xFFFF
             for address in self._guests:
-                self._ask(address, number)
+                self._send_request(address, number)
             self._give_up()
             near = self._prepared and not self._timeline.knows(FaultInjecting)
             period = PERIOD if near else self._usual
             due_s = next_due_s(max(due_s, lab_time.now_s()), period)  # never a burst
-            self._receive(until_s=due_s)
+            self._receive_replies(until_s=due_s)
         self._give_up(at_once=True)
 
-    def _ask(self, address: str, number: int) -> None:
+    def _send_request(self, address: str, number: int) -> None:
+        """Send the echo request `number` to `address`, and remember when."""
         self._asked[address, number] = lab_time.now_s()
         try:
             self._socket.sendto(echo_request(self._identity, number), (address, 0))
         except OSError as error:  # no route to that guest: a request without an answer
             raise_if_ours(error)
 
-    def _receive(self, *, until_s: float) -> None:
+    def _receive_replies(self, *, until_s: float) -> None:
+        """Note each echo reply that arrives before `until_s`."""
         while (left_s := until_s - lab_time.now_s()) > 0:
             if not deadlines.readable(self._socket, left_s):
                 return
@@ -105,14 +109,16 @@ class IcmpProbe(Observer):
             number = reply_to(packet, self._identity)
             asked_s = self._asked.pop((address, number), None) if number is not None else None
             if asked_s is not None:
-                self._note(address, asked_s, received_s)
+                self._note_sample(address, asked_s, received_s)
 
     def _give_up(self, *, at_once: bool = False) -> None:
+        """Note the requests older than `PATIENCE` as unanswered; with `at_once`, all open ones."""
         late_s = lab_time.now_s() - (0 if at_once else PATIENCE.total_seconds())
         for address, number in [key for key, asked_s in self._asked.items() if asked_s <= late_s]:
-            self._note(address, self._asked.pop((address, number)), None)
+            self._note_sample(address, self._asked.pop((address, number)), None)
 
-    def _note(self, address: str, asked_s: float, received_s: float | None) -> None:
+    def _note_sample(self, address: str, asked_s: float, received_s: float | None) -> None:
+        """Note one echo request to `address`. `received_s` is None if no reply came."""
         guest = self._guests[address]
         self._timeline.note(IcmpSample(at_s=asked_s, guest=guest, answered_s=received_s))
         if received_s is not None:

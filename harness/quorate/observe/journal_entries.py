@@ -42,7 +42,7 @@ def parse(line: str, clean: Callable[[bytes], bytes]) -> JournalEntry:
             boot=str(UUID(fields["_BOOT_ID"])),
             epoch_s=int(stamp) / 1e6,
             who=NUMBER.sub("", who),
-            priority=_priority(fields.get("PRIORITY", USUAL)),
+            priority=_parse_priority(fields.get("PRIORITY", USUAL)),
             lines=tuple(filter(None, fields.get("MESSAGE", "").splitlines())),
             buffered_s=_buffered_s(fields),
         )
@@ -67,6 +67,7 @@ def when_sent(boot: Sequence[JournalEntry]) -> list[JournalEntry]:
 
 
 def _buffered_s(fields: Mapping[str, str]) -> float | None:
+    """Return how long a kernel line with these `fields` waited for journald; else None."""
     sent = fields.get("_SOURCE_MONOTONIC_TIMESTAMP")
     if sent is None or "_SOURCE_REALTIME_TIMESTAMP" in fields:
         return None
@@ -82,7 +83,8 @@ def _text(value: Any, clean: Callable[[bytes], bytes]) -> str:
     return _text(value[0], clean)
 
 
-def _priority(text: str | int) -> int:
+def _parse_priority(text: str | int) -> int:
+    """Return the syslog priority in `text`. Raises ValueError unless it is 0 to 7."""
     priority = int(text)
     if 0 <= priority <= 7:
         return priority

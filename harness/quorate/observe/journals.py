@@ -73,7 +73,7 @@ class Journals(Observer):
 
     def start(self) -> None:
         """Mark the beginning. A node that cannot be reached is a gap."""
-        self._on_each_node(self._begin)
+        self._on_each_node(self._mark_beginning)
 
     def before_erasing(self, node: Node) -> None:
         """Read the journal of `node` now. Of its replacement, `collect` reads the last boot."""
@@ -88,6 +88,8 @@ class Journals(Observer):
         self._on_each_node(self._read_after_boot)
 
     def _on_each_node(self, act: Callable[[Node], None]) -> None:
+        """Call `act` for all nodes at once. A node that is off or fails is noted as a gap."""
+
         def reach(node: Node) -> None:
             try:
                 if self._target.is_off(node):
@@ -98,7 +100,8 @@ class Journals(Observer):
 
         self._target.shell.each(self._target.topology.nodes.values(), reach)
 
-    def _begin(self, node: Node) -> None:
+    def _mark_beginning(self, node: Node) -> None:
+        """Write the test's mark to the journal of `node`, and note its clock and kernel errors."""
         first = NOTE_MARK.format(mark=shlex.quote(self._mark))
         measured = measure(self._target.shell, node, first=first)
         self._begun[node.name] = Begin(measured.boot, float(measured.output))
@@ -108,6 +111,7 @@ class Journals(Observer):
             self._timeline.note(FirstBoot(node=node.name, errors=errors[:MOST_ERRORS]))
 
     def _read_after_boot(self, node: Node) -> None:
+        """Read the journal of `node`, after waiting for its boot if that is needed."""
         if self._can_be_left(node):
             raise Unreachable(f"{node}: it boots, and has logged nothing of the fault")
         if not hangs(self._timeline.record(), node.name):
@@ -176,6 +180,7 @@ class Journals(Observer):
     def _note_lines(
         self, life: Life, entries: Iterable[JournalEntry], clock: Clock
     ) -> Sequence[JournalLine]:
+        """Note the journal `entries` of the boot `life` at this machine's time, and return them."""
         halts = halts_of(self._timeline, life.node)
         return [
             self._timeline.note(
@@ -214,6 +219,7 @@ class Journals(Observer):
         return clock_of(min(readings, key=lambda reading: reading.uncertainty_s))
 
     def _note_clock(self, node: Node, measured: Measured) -> Clock:
+        """Note the `measured` clock of `node`, and return it."""
         self._timeline.note(measured.clock.reading(Life(node.name, measured.boot), "journals"))
         return measured.clock
 
@@ -222,4 +228,5 @@ class Journals(Observer):
         return self._target.redact(text)
 
     def _note_gap(self, node: str, reason: str) -> None:
+        """Note that the journal of `node` was not read, and why."""
         self._timeline.note(Blind(observer=self.name, part=node, reason=reason))

@@ -161,7 +161,7 @@ class Observation:
             observer.before_fault()
 
     def before_erasing(self, node: Node) -> None:
-        """See `Observer.before_erasing`."""
+        """Let each observer note now what it would read from the disks of `node`."""
         for observer in self._observers:
             observer.before_erasing(node)
 
@@ -188,9 +188,14 @@ class Observation:
         )
 
     def _stores_written_since(self, since_s: float) -> set[str]:
+        """Return the stores that have acknowledged a write that was sent since `since_s`."""
         if gone := self._target.gone:
             raise Invalid(gone)
-        return {w.store for w in self._timeline.of(Write) if w.at_s >= since_s and w.acknowledged_s}
+        return {
+            write.store
+            for write in self._timeline.of(Write)
+            if write.at_s >= since_s and write.acknowledged_s
+        }
 
     def stop(self) -> None:
         """Stop all observers except the power log. May be called again."""

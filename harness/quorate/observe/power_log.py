@@ -26,19 +26,19 @@ class PowerLog(Observer):
         self._reset_s: dict[str, float] = {}
 
     def start(self) -> None:
-        """See `Observer.start`. Subscribing comes before asking, so that no change is missed."""
+        """Begin to log power. Subscribing comes before asking, so that no change is missed."""
         self._subscription = self._target.power.subscribe(self._note_change)
         for node in self._target.topology.machines:
             self._note_state(node)
 
     def stop(self) -> None:
-        """See `Observer.stop`."""
+        """End the subscription to changes of power. May be called again."""
         if self._subscription is not None:
             self._target.power.unsubscribe(self._subscription)
             self._subscription = None
 
     def collect(self) -> None:
-        """See `Observer.collect`. Notes each node's power at the end."""
+        """Note each node's power at the end of the test."""
         for node in self._target.topology.machines:
             try:
                 self._note_state(node)
@@ -47,6 +47,7 @@ class PowerLog(Observer):
                 self._timeline.note(blind)
 
     def _note_change(self, node: str, change: str) -> None:
+        """Note a `change` of the power of `node`, and drop its connections if it lost power."""
         if change == RESET and not self._counts_reset(node):
             return
         self._timeline.note(PowerChange(node=node, change=change))
@@ -56,11 +57,15 @@ class PowerLog(Observer):
             self._target.shell.forget(self._target.topology.machines[node])
 
     def _counts_reset(self, node: str) -> bool:
-        """Without a watchdog, a reset is no fencing: the fence device must still cut the power."""
+        """Return whether a reset of `node` counts as a loss of power.
+
+        Without a watchdog, a reset is no fencing: the fence device must still cut the power.
+        """
         is_new = lab_time.now_s() - self._reset_s.get(node, float("-inf")) > SAME_RESET_S
         return is_new and self._target.topology.fencing.watchdog_s > 0
 
     def _note_state(self, node: str) -> None:
+        """Ask the hypervisor whether `node` has power, and note the answer."""
         try:
             on = self._target.power.is_running(node)
         except Exception as error:  # whatever libvirt raises

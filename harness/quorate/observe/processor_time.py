@@ -72,9 +72,13 @@ class QemuTime:
         processor time, which counts as the lab's."""
         self._longest_stall_s = 0.0
         with ExitStack() as files:  # a thread may end between two of them
-            self._stat = _open(process / "stat", files)
+            self._stat = _open_unbuffered(process / "stat", files)
             self._threads = [
-                (_open(task / "schedstat", files), _open(task / "stat", files), VcpuWait())
+                (
+                    _open_unbuffered(task / "schedstat", files),
+                    _open_unbuffered(task / "stat", files),
+                    VcpuWait(),
+                )
                 for task in (process / "task").iterdir()
                 if (task / "comm").read_text().startswith("CPU ")
             ]
@@ -82,7 +86,7 @@ class QemuTime:
 
     @property
     def ready(self) -> bool:
-        """Whether the machine has virtual CPUs. They start a moment after the process."""
+        """Whether the machine has virtual CPUs yet, which start a moment after the process."""
         return bool(self._threads)
 
     @property
@@ -104,7 +108,7 @@ class QemuTime:
         self.used_s = (int(fields[11]) + int(fields[12])) * TICK_S
         try:
             for schedstat, stat, wait in self._threads:
-                ran_ns, waited_ns, _ = _read(schedstat).split()
+                ran_ns, waited_ns, _ = _read_from_start(schedstat).split()
                 ready = _fields(stat)[0] == b"R"
                 wait.add(at_s, ran_ns=int(ran_ns), waited_ns=int(waited_ns), ready=ready, rate=rate)
                 self._longest_stall_s = max(self._longest_stall_s, wait.stalled_s)
@@ -174,23 +178,26 @@ def qemus_below(init: int) -> Iterator[tuple[str, Path]]:
     """
     for pid in (PROC / f"{init}/task/{init}/children").read_text().split():
         process = PROC / pid
-        for word in _words(process):
+        for word in _command_line(process):
             if word.startswith("guest="):
                 yield word.removeprefix("guest=").split(",")[0], process
 
 
-def _words(process: Path) -> list[str]:
+def _command_line(process: Path) -> list[str]:
+    """Return the words of the command line in the folder /proc/PID `process`; none if gone."""
     try:
         return (process / "cmdline").read_text().split("\0")
     except OSError:  # the process has ended
         return []
 
 
-def _open(path: Path, files: ExitStack) -> BinaryIO:
+def _open_unbuffered(path: Path, files: ExitStack) -> BinaryIO:
+    """Open `path` for repeated reading. `files` closes it."""
     return files.enter_context(path.open("rb", buffering=0))
 
 
-def _read(file: BinaryIO) -> bytes:
+def _read_from_start(file: BinaryIO) -> bytes:
+    """Return the whole present content of the open `file` in /proc."""
     file.seek(0)
     return file.read()
 
@@ -200,4 +207,4 @@ def _fields(stat: BinaryIO) -> list[bytes]:
 
     The name, which is the second, may contain any character.
     """
-    return _read(stat).rpartition(b")")[2].split()
+    return _read_from_start(stat).rpartition(b")")[2].split()

@@ -54,12 +54,12 @@ class ReadProbe(Observer):
             for client in self.of.values()
             for service in packaged_of(client.guest)
         ]
-        runs: dict[str, Callable[[], None]] = {self.name: self._run}
+        runs: dict[str, Callable[[], None]] = {self.name: self._run_event_loop}
         runs |= {f"reader of {r.name}": partial(r.read_until, self._end) for r in self.readers}
         self._threads = [observer_thread(name, run, timeline) for name, run in runs.items()]
 
     def start(self) -> None:
-        """See `Observer.start`. Returns when each guest has answered once."""
+        """Begin to read from the guests, and return when each has answered once."""
         for thread in self._threads:
             thread.start()
         for client in self.of.values():
@@ -68,18 +68,19 @@ class ReadProbe(Observer):
             reader.keep_open()
 
     def stop(self) -> None:
-        """See `Observer.stop`."""
+        """Stop reading from the guests. May be called again."""
         self._end.set()
         for thread in filter(threading.Thread.is_alive, self._threads):
             thread.join()
 
     def collect(self) -> None:
-        """See `Observer.collect`. Notes what became of the things that were kept open."""
+        """Note what became of the things that each service's second client kept open."""
         for reader in self.readers:
             if remark := reader.remark():
                 self._timeline.note(remark)
 
-    def _run(self) -> None:
+    def _run_event_loop(self) -> None:
+        """Run the requests until the probe is stopped, and raise the first error of any."""
         try:
             asyncio.run(self._ask_repeatedly())
         except BaseExceptionGroup as group:  # the first exception of a task has the reason

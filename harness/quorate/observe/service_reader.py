@@ -27,7 +27,7 @@ class ServiceReader:
         """Read and note each result, until `end` is set."""
         try:
             while not end.is_set():
-                self._guest.note_service(self._read())
+                self._guest.note_service(self._read_once())
                 now_s = lab_time.now_s()
                 due_s = next_due_s(now_s, self._reading.service.period)
                 lab_time.wait(end.wait, due_s - now_s)
@@ -47,7 +47,7 @@ class ServiceReader:
         self._is_open = True
 
     def remark(self) -> ServiceRemark | None:
-        """Return what became of that, if the service says it, and close the second client."""
+        """Close the second client, and return what became of what it kept open, if known."""
         try:
             text = self._resting.remark() if self._is_open else ""
         except RefusedError as error:
@@ -56,7 +56,8 @@ class ServiceReader:
             self._resting.close()
         return ServiceRemark(service=self.name, text=text) if text else None
 
-    def _read(self) -> ServiceRead:
+    def _read_once(self) -> ServiceRead:
+        """Read the service once, and return the times and any problem as an event."""
         sent_s, problem = lab_time.now_s(), None
         try:
             self._reading.read()

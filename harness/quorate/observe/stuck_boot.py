@@ -63,6 +63,7 @@ def boot_state(start: DomainChange, output: str) -> BootState | None:
 
 
 def _unanswered_starts(timeline: Timeline) -> Iterator[DomainChange]:
+    """Yield the start of each guest that still runs, and has answered no read since."""
     changes = (
         change
         for change in timeline.of(DomainChange)

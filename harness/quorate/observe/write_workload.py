@@ -64,10 +64,10 @@ class WriteWorkload(Observer):
         self._services = {s.name: s.service for s in self._stores if isinstance(s, ServiceClient)}
         self._burst = Burst(self._latest, timeline)
         self._wakers = {store.name: threading.Event() for store in self._stores}
-        self._threads = [self._writer(store) for store in self._stores]
+        self._threads = [self._writer_thread(store) for store in self._stores]
 
     def start(self) -> None:
-        """See `Observer.start`. Returns when each store has acknowledged an entry.
+        """Begin to write to the stores, and return when each has acknowledged an entry.
 
         Raises:
             Timeout: a store acknowledged nothing.
@@ -77,7 +77,7 @@ class WriteWorkload(Observer):
         self._await_writes(1, within_last=FIRST_WRITES)
 
     def before_fault(self) -> None:
-        """See `Observer.before_fault`.
+        """Prepare the writers for a fault that is about to be injected.
 
         Begins the burst. Returns when enough is at stake, and each store has just acknowledged two
         consecutive writes. A later fault waits for nothing: its moment is part of the test, and a
@@ -89,7 +89,7 @@ class WriteWorkload(Observer):
         if not self._timeline.knows(FaultInjecting):
             self._prepared = True
             self._burst.begin()
-            self._wake()
+            self._wake_writers()
             patience = max(
                 (service.terms().patience for service in self._services.values()), default=1
             )
@@ -97,14 +97,14 @@ class WriteWorkload(Observer):
             self._burst.fault_comes()
 
     def stop(self) -> None:
-        """See `Observer.stop`. Returns within the time-out of one write."""
+        """Stop the writers, within the timeout of one write."""
         self._end.set()
-        self._wake()
+        self._wake_writers()
         for thread in filter(threading.Thread.is_alive, self._threads):
             thread.join()
 
     def collect(self) -> None:
-        """See `Observer.collect`. Notes the content of each store at the end."""
+        """Read each store, and note its content at the end of the test."""
         with ThreadPoolExecutor(max(1, len(self._stores))) as readers:
             for event in readers.map(self._content, self._stores):
                 self._timeline.note(event)
@@ -125,11 +125,13 @@ class WriteWorkload(Observer):
                     return content
                 lab_time.sleep(RETRY.total_seconds())
 
-    def _wake(self) -> None:
+    def _wake_writers(self) -> None:
+        """End the pause of each writer."""
         for waker in self._wakers.values():
             waker.set()
 
-    def _writer(self, store: Writer) -> threading.Thread:
+    def _writer_thread(self, store: Writer) -> threading.Thread:
+        """Return the thread that writes to `store`."""
         name = f"{self.name} of {store.name}"
         return observer_thread(name, lambda: self._write(store), self._timeline)
 
@@ -170,7 +172,7 @@ class WriteWorkload(Observer):
             self._state,
             lambda _: (
                 self._burst.is_enough
-                and all(_good(of, count, within_last) for of in self._latest.values())
+                and all(_are_acknowledged(of, count, within_last) for of in self._latest.values())
             ),
             timeline=self._timeline,
             within=FIRST_WRITES,
@@ -184,7 +186,8 @@ class WriteWorkload(Observer):
         return ", ".join(ends) or "no write has ended"
 
 
-def _good(latest: tuple[Write, ...], count: int, within_last: timedelta) -> bool:
+def _are_acknowledged(latest: tuple[Write, ...], count: int, within_last: timedelta) -> bool:
+    """Return whether the last `count` writes of `latest` are recent, and had no problem."""
     last, since_s = latest[-count:], lab_time.now_s() - within_last.total_seconds()
     sent = len(last) == count and last[0].at_s >= since_s
     return sent and not any(write.problem for write in last)
