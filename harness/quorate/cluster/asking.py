@@ -54,6 +54,7 @@ def some_member(target: Target, victims: Collection[str] = (), *, but: Node | No
 
 
 def _is_among(names: Collection[str], node: Node) -> bool:
+    """Return whether `names` has the name of `node`."""
     return node.name in names
 
 

@@ -351,6 +351,7 @@ class Cluster(Expectations):
             )
 
     def _hopeless(self, condition: Condition, end_s: float) -> Hopeless:
+        """Return the function that says why `condition` cannot hold by `end_s` any more."""
         return Outlook(self.target, self.timeline, condition, end_s=end_s).impossible
 
     def _logged_status(self, condition: Condition) -> ClusterStatus:

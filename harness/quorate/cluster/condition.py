@@ -54,16 +54,17 @@ class Condition:
 
     def lacking(self, status: ClusterStatus) -> list[str]:
         """Return the sentences of the innermost parts that do not hold; empty if it holds."""
-        return [part.sentence for part in self._failing(status)]
+        return [part.sentence for part in self._failing_parts(status)]
 
     def broken(self, status: ClusterStatus) -> bool:
         """Return whether the snapshot shows that it does not hold."""
-        return any(not part.unknown(status) for part in self._failing(status))
+        return any(not part.unknown(status) for part in self._failing_parts(status))
 
-    def _failing(self, status: ClusterStatus) -> list[Condition]:
+    def _failing_parts(self, status: ClusterStatus) -> list[Condition]:
+        """Return the innermost conditions that do not hold in `status`."""
         if self.holds(status):
             return []
-        return [inner for part in self.parts for inner in part._failing(status)] or [self]
+        return [inner for part in self.parts for inner in part._failing_parts(status)] or [self]
 
     def __str__(self) -> str:
         return self.sentence

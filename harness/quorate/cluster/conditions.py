@@ -91,7 +91,7 @@ def runs_on(guest: Guest, node: Node, *others: Node) -> Condition:
         )
 
     parts = (
-        Condition(f"{node} has a process of {guest}", lambda s: guest.name in _guests(s, node)),
+        Condition(f"{node} has a process of {guest}", lambda s: guest.name in _guests_on(s, node)),
         Condition(f"Pacemaker reports {guest} on {node}", reported, unknown=forgotten),
     )
     here = every(f"{guest} runs on {node}", parts)
@@ -107,7 +107,7 @@ def stopped_on(guest: Guest, node: Node) -> Condition:
     """
 
     def holds(status: ClusterStatus) -> bool:
-        return node.name in status.reachable and guest.name not in _guests(status, node)
+        return node.name in status.reachable and guest.name not in _guests_on(status, node)
 
     return Condition(f"{guest} is stopped on {node}", holds)
 
@@ -139,6 +139,8 @@ def counts_votes(votes: int) -> Condition:
 
 
 def _on_each_member(sentence: str, fact: Callable[[Membership], bool]) -> Condition:
+    """Return the condition that each member answers, and `fact` holds for its membership."""
+
     def holds(status: ClusterStatus) -> bool:
         return all(survey and fact(survey.membership) for survey in status.nodes.values())
 
@@ -196,6 +198,7 @@ def up_to_date(guest: Guest) -> Condition:
 
 
 def _replicas_are_healthy(name: str, volume: Volume, *, used: bool = True) -> Condition:
+    """Return the condition that `volume` is healthy on each node. `used` asks for a primary."""
     storage, least = storage_of(volume), volume.primaries if used else 0
 
     def holds(status: ClusterStatus) -> bool:
@@ -286,6 +289,7 @@ def _replicas(status: ClusterStatus, name: str, volume: Volume) -> list[Replica]
     return [report.replicas[name] for report in seen if name in report.replicas]
 
 
-def _guests(status: ClusterStatus, node: Node) -> tuple[str, ...]:
+def _guests_on(status: ClusterStatus, node: Node) -> tuple[str, ...]:
+    """Return the guests that run on `node` in `status`; none if it does not answer."""
     seen = status.reachable.get(node.name)
     return () if seen is None else seen.guests

@@ -32,7 +32,7 @@ def read_settings(target: Target) -> Topology:
     """
 
     def ask() -> Site | None:
-        return next(filter(None, (_site(target, n) for n in target.plan.data_nodes)), None)
+        return next(filter(None, (_read_site(target, n) for n in target.plan.data_nodes)), None)
 
     try:
         site = wait_for("a node gives its CIB", ask, bool, within=target.timings.restored_patience)
@@ -42,7 +42,8 @@ def read_settings(target: Target) -> Topology:
         raise LabError(f"the settings of the cluster cannot be read: {error}") from None
 
 
-def _site(target: Target, node: Node) -> Site | None:
+def _read_site(target: Target, node: Node) -> Site | None:
+    """Return the cluster as the files on `node` describe it, or None if it gives no CIB."""
     files = Files("the cluster")
     with suppress(Unreachable):
         parts = target.shell.run(node, QUERY).stdout.split("\0")[1:]

@@ -10,7 +10,7 @@ from quorate.storage import drbd
 
 
 def members(node: str, view: Pacemaker) -> Iterator[str]:
-    """All nodes are online. One that only votes may be in standby."""
+    """Yield each member that is not online in `view`. One that only votes may be in standby."""
     if not view.quorate:
         yield f"Pacemaker on {node} does not run, or has no quorum"
     if view.maintenance:
@@ -26,13 +26,14 @@ def members(node: str, view: Pacemaker) -> Iterator[str]:
 
 
 def _why_not_well(member: Member) -> str:
+    """Return the state of a `member` that is not online and clean, in one word."""
     if member.unclean:
         return "unclean"
     return "joining" if member.pending else "offline"
 
 
 def votes(node: str, membership: Membership) -> Iterator[str]:
-    """All votes are there, also that of a quorum device."""
+    """Yield a problem if `node` lacks a vote, also that of a quorum device."""
     if not membership.expected_votes:
         yield f"Corosync on {node} does not answer"
     elif membership.votes < membership.expected_votes:
@@ -40,7 +41,7 @@ def votes(node: str, membership: Membership) -> Iterator[str]:
 
 
 def links(node: str, membership: Membership) -> Iterator[str]:
-    """Each link of Corosync is connected."""
+    """Yield each link of Corosync that is not connected on `node`."""
     if not membership.links:
         yield f"Corosync on {node} does not answer"
     for link in (link for link in membership.links if not link.connected):
@@ -48,7 +49,7 @@ def links(node: str, membership: Membership) -> Iterator[str]:
 
 
 def replicas(node: str, resources: Mapping[str, Replica]) -> Iterator[str]:
-    """Each DRBD resource is connected and up to date, and can write."""
+    """Yield each of the DRBD `resources` of `node` that is not connected and up to date."""
     for name, replica in resources.items():
         if not drbd.is_healthy(replica):
             states = f"{replica.connection} disk:{replica.disk} peer-disk:{replica.peer_disk}"
@@ -56,7 +57,7 @@ def replicas(node: str, resources: Mapping[str, Replica]) -> Iterator[str]:
 
 
 def failures(view: Pacemaker) -> Iterator[str]:
-    """No action has failed, and Pacemaker manages each resource."""
+    """Yield each failed action in `view`, and what Pacemaker does not manage."""
     yield from (f"failed: {failure}" for failure in view.failures)
     for resource in view.resources:
         if resource.failed or resource.blocked or not resource.managed:
@@ -64,11 +65,11 @@ def failures(view: Pacemaker) -> Iterator[str]:
 
 
 def fencings(view: Pacemaker) -> Iterator[str]:
-    """No fencing is under way."""
+    """Yield each fencing that is under way in `view`."""
     yield from (f"fencing of {f.target} is pending" for f in view.fencings if f.status == "pending")
 
 
 def handler_bans(view: Pacemaker) -> Iterator[str]:
-    """DRBD's fence handler has removed its constraints. With one, no failover can follow."""
+    """Yield each constraint that DRBD's fence handler has left. It prevents a failover."""
     bans = (ban for ban in view.bans if ban.startswith(drbd.CONSTRAINT))
     yield from (f"DRBD's handler has left the constraint {ban}" for ban in dict.fromkeys(bans))

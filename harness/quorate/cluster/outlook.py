@@ -120,6 +120,7 @@ class Outlook:
 
     @property
     def _quiet_s(self) -> float:
+        """The seconds for which nothing has moved in the cluster."""
         return lab_time.now_s() - self._quiet_since_s
 
     def _why_final_without_stonith(self, status: ClusterStatus, *, moved: bool) -> str | None:
@@ -160,9 +161,12 @@ class Outlook:
 
     def _lasting_blocks(self, view: Pacemaker) -> list[str]:
         """Return which resources stay blocked, if the condition allows none."""
-        return self._lasting_facts(_blocks, view) if self._condition.needs_control else []
+        return (
+            self._lasting_facts(_blocked_resources, view) if self._condition.needs_control else []
+        )
 
     def _guest(self, awaited: Awaited) -> Guest:
+        """Return the guest whose start is `awaited`."""
         return self._topology.guests[awaited.guest]
 
     def _is_all_off(self, status: ClusterStatus) -> bool:
@@ -201,6 +205,7 @@ class Outlook:
         return ", ".join(filter(None, reasons)) if all(reasons) else None
 
     def _obstacle(self, awaited: Awaited, node: str, view: Pacemaker) -> str | None:
+        """Return what keeps the `awaited` guest from `node` until the wait ends, or None."""
         if node in self._down:
             return self._down[node]
         if node in view.members and view.members[node].standby:
@@ -218,6 +223,7 @@ class Outlook:
         return None
 
     def _dead_ends(self, status: ClusterStatus) -> Iterator[str]:
+        """Yield why no node can be fenced, or why an awaited guest can start nowhere."""
         view, target = status.view, self._target
         cib = cache(partial(scheduler.live_cib, target))
         if unclean := [name for name, member in view.members.items() if member.unclean]:
@@ -264,6 +270,7 @@ class Outlook:
         return f"Pacemaker has had nothing to do for {quiet_s:.0f} s{why}"
 
     def _patience_s(self, view: Pacemaker) -> float:
+        """Return for how long Pacemaker may be idle before the wait counts as hopeless."""
         if self._urgent:
             return QUIET_S + (0 if view.failures else standstill.scoring_s(self._topology))
         is_final = self._topology.resources and not self._forgets(view)
@@ -276,10 +283,13 @@ class Outlook:
         than the last view before the first one that shows it.
         """
         return [
-            text for text, resource in facts(view).items() if self._lasts(text, resource, facts)
+            text
+            for text, resource in facts(view).items()
+            if self._outlasts_wait(text, resource, facts)
         ]
 
-    def _lasts(self, fact: str, resource: str, facts: Facts) -> bool:
+    def _outlasts_wait(self, fact: str, resource: str, facts: Facts) -> bool:
+        """Return whether `fact` stays until the wait ends, by the failure-timeout of `resource`."""
         if (timers := self._topology.resources.get(resource)) is None:
             return False
         before_s = -inf
@@ -323,11 +333,12 @@ def _obstacles(guest: Guest, node: str, view: Pacemaker) -> dict[str, str]:
     bars = (bar for bar in view.barred if bar.node == node and bar.resource in guest.resources)
     return {
         **{f"{bar.resource} may not run on {node}, {bar.reason}": bar.resource for bar in bars},
-        **{text: name for text, name in _blocks(view).items() if name == guest.resource},
+        **{text: name for text, name in _blocked_resources(view).items() if name == guest.resource},
     }
 
 
-def _blocks(view: Pacemaker) -> dict[str, str]:
+def _blocked_resources(view: Pacemaker) -> dict[str, str]:
+    """Return each blocked resource in `view`, by the sentence that says so."""
     return {
         f"{resource.name} is blocked": resource.name
         for resource in view.resources

@@ -20,7 +20,7 @@ rm -r "$folder"
 
 def live_cib(target: Target) -> bytes:
     """Return the CIB with the cluster's state, or nothing."""
-    return _output(target, "cibadmin --query")
+    return _output_on_member(target, "cibadmin --query")
 
 
 def schedule(target: Target, cib: bytes) -> bytes:
@@ -44,11 +44,13 @@ def scores(target: Target, cib: bytes) -> bytes:
 
 
 def _simulate(target: Target, cib: bytes, rest: str) -> bytes:
+    """Run crm_simulate for `cib` on a member, and return the output. `rest` ends the command."""
     packed = base64.b64encode(gzip.compress(cib)).decode()
-    return _output(target, SIMULATE.format(packed=packed, rest=rest))
+    return _output_on_member(target, SIMULATE.format(packed=packed, rest=rest))
 
 
-def _output(target: Target, command: str) -> bytes:
+def _output_on_member(target: Target, command: str) -> bytes:
+    """Return the output of `command` on any member, or nothing if none answers."""
     try:
         return (
             b"" if target.gone else target.shell.run(some_member(target), command).stdout.encode()

@@ -65,7 +65,7 @@ class _Resyncs:
             }
             if not volume_by_minor:
                 continue
-            answer = self._run(self._topology.nodes[node], PROGRESS)
+            answer = self._try_on_node(self._topology.nodes[node], PROGRESS)
             now_s = lab_time.now_s()
             for minor, left_kib in LEFT.findall(answer or ""):
                 if volume := volume_by_minor.get(int(minor)):
@@ -77,6 +77,7 @@ class _Resyncs:
             self._set_floor(volume, self._floor_kib(volume))
 
     def _raise_if_throttled(self, volume: Volume, now_s: float, left_kib: int) -> None:
+        """Note the `left_kib` of a resync, and raise its rate if it stays at the lowest one."""
         seen, floor_kib = self._seen.setdefault(volume.name, []), self._floor_kib(volume)
         rates = [(kib - left_kib) / (now_s - s) for s, kib in seen if now_s - s >= EVIDENCE_S]
         seen.append((now_s, left_kib))
@@ -90,15 +91,20 @@ class _Resyncs:
                 )
 
     def _floor_kib(self, volume: Volume) -> int:
+        """Return the lowest resync rate of `volume` if that is as slow as the default, else 0."""
         return slow_floor_kib(self._topology, volume.name)
 
     def _set_floor(self, volume: Volume, kib: int) -> bool:
-        """Both sides throttle, each by its own setting. Return whether one has taken the rate."""
+        """Set the lowest resync rate of `volume`, and return whether a node has taken it.
+
+        Both sides throttle, each by its own setting.
+        """
         command = SET_FLOOR.format(minor=volume.minor, kib=kib)
-        answers = [self._run(node, command) for node in self._topology.nodes_of(volume)]
+        answers = [self._try_on_node(node, command) for node in self._topology.nodes_of(volume)]
         return any(answer is not None for answer in answers)
 
-    def _run(self, node: Node, command: str) -> str | None:
+    def _try_on_node(self, node: Node, command: str) -> str | None:
+        """Run `command` on `node` and return its output. Log a failure, and return None."""
         try:
             return self._cluster.run(node, command)
         except ShellError as error:

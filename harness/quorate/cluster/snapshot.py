@@ -78,7 +78,7 @@ def take_snapshot(target: Target, timeline: Timeline, *, membership: bool = Fals
     members = by_preference(topology, victims_so_far(timeline))
     first = topology.arbitrator or members[0]
     query = storage_of(topology).survey + SURVEY + (f"\n{MEMBERSHIP}" if membership else "")
-    ask = partial(_ask, target, timeline, query, first)
+    ask = partial(_ask_node, target, timeline, query, first)
     answers = target.shell.each(topology.nodes.values(), ask)
     others = (node for node in members if node != first and answers[node.name].survey)
     views = filter(None, (_view_of(target, timeline, node) for node in others))
@@ -103,7 +103,8 @@ def _with_resources(
     return replace(survey, guests=(*survey.guests, *more))
 
 
-def _ask(target: Target, timeline: Timeline, query: str, first: Node, node: Node) -> _Answer:
+def _ask_node(target: Target, timeline: Timeline, query: str, first: Node, node: Node) -> _Answer:
+    """Return the survey of `node`, and Pacemaker's view too if it is the node `first`."""
     survey = _survey(target, timeline, query, node)
     if survey is None or node != first:
         return _Answer(survey, None)
@@ -111,6 +112,7 @@ def _ask(target: Target, timeline: Timeline, query: str, first: Node, node: Node
 
 
 def _survey(target: Target, timeline: Timeline, query: str, node: Node) -> NodeStatus | None:
+    """Run `query` on `node`, and note and return its status; None if it does not answer."""
     try:
         if target.is_off(node):
             raise Unreachable("no power")
@@ -177,10 +179,10 @@ def parse_pacemaker(text: str) -> Pacemaker:
     return Pacemaker(
         dc=None if dc is None else dc.get("name"),
         quorate=dc is not None and _is_true(dc, "with_quorum"),
-        members={str(n.get("name")): _member(n) for n in tree.findall("nodes/node")},
-        resources=tuple(_resource(r) for r in tree.iterfind("resources//resource")),
-        fencings=tuple(_fencing(f) for f in tree.iterfind("fence_history/fence_event")),
-        failures=tuple(_failure(f) for f in tree.iterfind("failures/failure")),
+        members={str(n.get("name")): _parse_member(n) for n in tree.findall("nodes/node")},
+        resources=tuple(_parse_resource(r) for r in tree.iterfind("resources//resource")),
+        fencings=tuple(_parse_fencing(f) for f in tree.iterfind("fence_history/fence_event")),
+        failures=tuple(_format_failure(f) for f in tree.iterfind("failures/failure")),
         bans=tuple(str(ban.get("id")) for ban in tree.iterfind("bans/ban")),
         maintenance=options is not None and _is_true(options, "maintenance-mode"),
         barred=(*_failed_too_often(tree), *_failed_for_good(tree)),
@@ -188,10 +190,12 @@ def parse_pacemaker(text: str) -> Pacemaker:
 
 
 def _is_true(element: etree._Element, name: str) -> bool:
+    """Return whether the attribute `name` of `element` is "true"."""
     return element.get(name) == "true"
 
 
-def _member(node: etree._Element) -> Member:
+def _parse_member(node: etree._Element) -> Member:
+    """Return the member that a `node` element of crm_mon describes."""
     return Member(
         online=_is_true(node, "online"),
         unclean=_is_true(node, "unclean"),
@@ -202,7 +206,8 @@ def _member(node: etree._Element) -> Member:
     )
 
 
-def _resource(resource: etree._Element) -> Resource:
+def _parse_resource(resource: etree._Element) -> Resource:
+    """Return the resource that a `resource` element of crm_mon describes."""
     return Resource(
         name=str(resource.get("id")),
         role=str(resource.get("role")),
@@ -214,12 +219,14 @@ def _resource(resource: etree._Element) -> Resource:
     )
 
 
-def _fencing(event: etree._Element) -> Fencing:
+def _parse_fencing(event: etree._Element) -> Fencing:
+    """Return the fencing that an `event` in the history of crm_mon describes."""
     names = ("target", "action", "status", "completed")
     return Fencing(*(str(event.get(name, "")) for name in names))
 
 
-def _failure(failure: etree._Element) -> str:
+def _format_failure(failure: etree._Element) -> str:
+    """Return a `failure` element of crm_mon as `web_start_0 on alpha: REASON`."""
     answer = failure.get("exitreason") or failure.get("exitstatus")
     return f"{failure.get('op_key')} on {failure.get('node')}: {answer}"
 
@@ -229,7 +236,7 @@ def _failed_too_often(tree: etree._Element) -> Iterator[Barred]:
     for node in tree.iterfind("node_history/node"):
         for history in node.iterfind("resource_history[@fail-count]"):
             count, most = history.get("fail-count", "0"), history.get("migration-threshold", "0")
-            if 0 < _score(most) <= _score(count):
+            if 0 < _parse_score(most) <= _parse_score(count):
                 reason = f"its fail count is {count}, the limit {most}"
                 yield Barred(str(history.get("id")), str(node.get("name")), reason)
 
@@ -243,8 +250,9 @@ def _failed_for_good(tree: etree._Element) -> Iterator[Barred]:
             continue
         nodes = everywhere if code == FATAL else [node]
         resource = str(failure.get("op_key")).rsplit("_", 2)[0]
-        yield from (Barred(resource, name, _failure(failure)) for name in nodes)
+        yield from (Barred(resource, name, _format_failure(failure)) for name in nodes)
 
 
-def _score(text: str) -> int:
+def _parse_score(text: str) -> int:
+    """Return Pacemaker's score `text` as a number. INFINITY is 1,000,000."""
     return 1_000_000 if text == "INFINITY" else int(text)

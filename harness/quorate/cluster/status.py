@@ -54,6 +54,7 @@ def changes(before: ClusterStatus, after: ClusterStatus) -> list[str]:
 
 
 def _facts(status: ClusterStatus) -> Iterator[str]:
+    """Yield what `status` shows as short sentences, such as `web runs on alpha`."""
     for name, survey in status.reachable.items():
         yield f"{name} answers"
         yield from (f"{guest} runs on {name}" for guest in survey.guests)
@@ -63,11 +64,12 @@ def _facts(status: ClusterStatus) -> Iterator[str]:
 
 
 def _facts_of_pacemaker(view: Pacemaker) -> Iterator[str]:
+    """Yield the members, fencings, blocks and failures in `view` as short sentences."""
     yield from (f"{name} is a member" for name, member in view.members.items() if member.well)
     yield from (f"{name} is unclean" for name, member in view.members.items() if member.unclean)
     for fencing in view.fencings:
         yield f"{fencing.action} of {fencing.target}: {fencing.status} {fencing.completed}".rstrip()
-    yield from (f"{r.name} is blocked" for r in view.resources if r.blocked)
+    yield from (f"{resource.name} is blocked" for resource in view.resources if resource.blocked)
     yield from (f"failed: {failure}" for failure in view.failures)
 
 
@@ -83,11 +85,13 @@ def _out_of_control(view: Pacemaker) -> str:
 
 
 def _describe_node(name: str, status: NodeStatus | None) -> str:
+    """Return one line with the guests, replicas and votes of the node `name`."""
     if status is None:
         return f"{name}: no answer"
     sides = sorted(status.replicas.items())
     replicas = "".join(
-        f", {g} {r.role}/{r.disk}/{r.connection} {r.held}".rstrip() for g, r in sides
+        f", {guest} {replica.role}/{replica.disk}/{replica.connection} {replica.held}".rstrip()
+        for guest, replica in sides
     )
     votes = f", {status.membership.votes} votes" if status.membership.votes else ""
     return f"{name}: runs {','.join(status.guests) or 'no guest'}{replicas}{votes}"

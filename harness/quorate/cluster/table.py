@@ -14,10 +14,13 @@ _STATUS = TypeAdapter(ClusterStatus)
 
 def nodes_table(status: ClusterStatus, power: dict[str, bool]) -> Table:
     """Return a table of the nodes: power, state in Pacemaker, DC, and boot id."""
-    table = _table("node", "power", "Pacemaker", "DC", "boot")
+    table = _empty_table("node", "power", "Pacemaker", "DC", "boot")
     for name, survey in status.nodes.items():
         switch = "on" if power[name] else "off"
-        standing, dc = _member_state(status.view.members.get(name)), _yes(status.view.dc == name)
+        standing, dc = (
+            _member_state(status.view.members.get(name)),
+            _yes_or_no(status.view.dc == name),
+        )
         table.add_row(name, switch, standing, dc, survey.boot[:8] if survey else "no answer")
     return table
 
@@ -25,7 +28,7 @@ def nodes_table(status: ClusterStatus, power: dict[str, bool]) -> Table:
 def guests_table(plan: Plan, status: ClusterStatus, serving: dict[str, bool]) -> Table:
     """Return a table of the guests: their node, their replicas, and whether they answer clients."""
     data_nodes = [node.name for node in plan.data_nodes if storage_of(plan.topology).survey]
-    table = _table(
+    table = _empty_table(
         "guest", "runs on", *(f"replica on {node}" for node in data_nodes), "answers HTTP"
     )
     for guest in plan.guests:
@@ -34,7 +37,7 @@ def guests_table(plan: Plan, status: ClusterStatus, serving: dict[str, bool]) ->
             _replica_state(status, node, guest) if node in plan.guests[guest].nodes else ""
             for node in data_nodes
         )
-        table.add_row(guest, hosts, *sides, _yes(serving[guest]))
+        table.add_row(guest, hosts, *sides, _yes_or_no(serving[guest]))
     return table
 
 
@@ -67,7 +70,8 @@ def summary(
     }
 
 
-def _table(*titles: str) -> Table:
+def _empty_table(*titles: str) -> Table:
+    """Return a table without borders, with a column for each of `titles`."""
     return Table(*titles, box=None, pad_edge=False)
 
 
@@ -90,5 +94,5 @@ def _replica_state(status: ClusterStatus, node: str, guest: str) -> str:
     return f"{side.role} {side.disk}{link}"
 
 
-def _yes(answer: bool) -> str:
+def _yes_or_no(answer: bool) -> str:
     return "yes" if answer else "no"
