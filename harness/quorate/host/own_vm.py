@@ -15,7 +15,7 @@ lazy from quorate.lab import own_image
 def findings(state: State, plan: Plan) -> Iterator[Requirement]:
     """Yield the image, and what the lab cannot give to it. Without an image, that of each VM."""
     if vm := plan.own_vm:
-        yield _image(state, plan, vm)
+        yield _check_image(state, plan, vm)
     for name, sentences in plan.twin.unmatched.items():
         if not vm or name == vm.name:
             for sentence in sentences:
@@ -24,7 +24,8 @@ def findings(state: State, plan: Plan) -> Iterator[Requirement]:
         yield Requirement("own VM's CPU", Verdict.NOTE, own_hardware.NO_X86_64_V2)
 
 
-def _image(state: State, plan: Plan, vm: GuestPlan) -> Requirement:
+def _check_image(state: State, plan: Plan, vm: GuestPlan) -> Requirement:
+    """Return whether the image of the user's own `vm` can boot in this lab, as a finding."""
     try:
         own_image.check_files(state, plan)
     except InputError as error:

@@ -98,6 +98,7 @@ def fetch(packages: list[DebianPackage], cache: Path) -> list[Path]:
 
 
 def _fetch_verified(path: str, digest: str, size: int, file: Path) -> Path:
+    """Download `path` of the archive to `file`, unless that has the SHA-256 `digest` already."""
     if not file.exists() or hashlib.sha256(file.read_bytes()).hexdigest() != digest:
         content = _download(path, size)
         if hashlib.sha256(content).hexdigest() != digest:
@@ -107,6 +108,7 @@ def _fetch_verified(path: str, digest: str, size: int, file: Path) -> Path:
 
 
 def _download(path: str, longest: int) -> bytes:
+    """Return the content of `path` in the archive. Stop reading beyond `longest` bytes."""
     url, meter = f"{mirror()}/{path}", Meter()
     try:
         with urllib.request.build_opener().open(url, timeout=TIMEOUT_S) as answer:

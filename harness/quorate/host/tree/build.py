@@ -60,6 +60,7 @@ def build(tree: Path) -> None:
 
 
 def _check_machine(folder: Path) -> None:
+    """Raise TreeError unless this machine can build and run the Debian tree in `folder`."""
     elsewhere = "name another folder in QUORATE_LAB_DIR"
     if (platform.system(), platform.machine()) != ("Linux", "x86_64"):
         raise TreeError("the lab needs Linux on x86-64; `make check` works without it")

@@ -15,7 +15,7 @@ LAB_FAILED, INTERRUPTED = 11, 130
 
 
 def main(words: Sequence[str]) -> int:
-    """Run one of these commands, and return its exit status.
+    """Run the command of the Debian tree that `words` name, and return its exit status.
 
     install VENV LIST: build the tree if it is missing, and install a list of packages in it.
     venv VENV: make the environment anew.
@@ -26,7 +26,7 @@ def main(words: Sequence[str]) -> int:
             run_in(Path(words[1]), Path(words[2]), words[3:])
         for ending in (signal.SIGTERM, signal.SIGHUP):
             signal.signal(ending, signal.default_int_handler)
-        return _change(words[0], Path(words[1]).resolve(), words[2:])
+        return _make_or_install(words[0], Path(words[1]).resolve(), words[2:])
     except (TreeError, OSError) as error:
         say(str(error))
         return LAB_FAILED
@@ -35,7 +35,8 @@ def main(words: Sequence[str]) -> int:
         return INTERRUPTED
 
 
-def _change(command: str, venv: Path, lists: Sequence[str]) -> int:
+def _make_or_install(command: str, venv: Path, lists: Sequence[str]) -> int:
+    """Make the environment `venv` for the `command` "venv"; else install the package `lists`."""
     labs = Path(os.environ.get("QUORATE_LAB_DIR") or venv.with_name(".lab")).resolve()
     known = door.tree_of(venv)
     tree = known if known and inside(known, MARK).exists() else labs / FOLDER

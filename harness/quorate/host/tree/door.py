@@ -33,7 +33,14 @@ def make(tree: Path, venv: Path) -> None:
         TreeError: Python failed.
     """
     (venv / "bin/python3").unlink(missing_ok=True)  # Python cannot remove it as a mount point
-    command = [*_entering(PYTHON, tree, venv), str(PYTHON), "-m", "venv", "--clear", str(venv)]
+    command = [
+        *_entering_command(PYTHON, tree, venv),
+        str(PYTHON),
+        "-m",
+        "venv",
+        "--clear",
+        str(venv),
+    ]
     if subprocess.run(command, check=False).returncode:
         raise TreeError(f"{PYTHON} made no environment in {tree}; {OWN_PYTHON}")
     connect(tree, venv)
@@ -42,10 +49,11 @@ def make(tree: Path, venv: Path) -> None:
 def connect(tree: Path, venv: Path) -> None:
     """Let the commands of an environment enter this tree, with the Python that made it."""
     [home] = re.findall(r"(?m)^home = (.*)", (venv / "pyvenv.cfg").read_text())
-    door = DOOR.format(command=shlex.join(_entering(Path(home, "python3"), tree, venv)))
+    door = DOOR.format(command=shlex.join(_entering_command(Path(home, "python3"), tree, venv)))
     replace(venv / "bin/python3", os.fsencode(door), 0o755)
     replace(venv / NOTE, bytes(tree))
 
 
-def _entering(python: Path, tree: Path, venv: Path) -> list[str]:
+def _entering_command(python: Path, tree: Path, venv: Path) -> list[str]:
+    """Return the start of a command with which `python` runs a program of `venv` in `tree`."""
     return [str(python), "-IS", str(HERE / "__main__.py"), "run", str(tree), str(venv)]

@@ -43,7 +43,7 @@ def run_in(tree: Path, venv: Path, command: Sequence[str]) -> NoReturn:
         mounts.bind(Path("/run/passwd"), Path("/etc/passwd"))
     os.chdir(as_seen(here))
     variables = {
-        name: translated(text) if NAMES_A_FILE.fullmatch(name) else text
+        name: with_tree_paths(text) if NAMES_A_FILE.fullmatch(name) else text
         for name, text in environment().items()
     }
     variables.setdefault("SSL_CERT_FILE", AUTHORITIES)  # this Python may have a list of its own
@@ -58,10 +58,10 @@ def arguments(command: Sequence[str]) -> Iterator[str]:
     for before, word in pairwise(command):
         is_of_labs = before == "--lab-dir" or word.startswith("--lab-dir=")
         is_path = is_of_labs if is_for_node else before not in NAME_TESTS
-        yield translated(word) if is_path else word
+        yield with_tree_paths(word) if is_path else word
 
 
-def translated(word: str) -> str:
+def with_tree_paths(word: str) -> str:
     """Return an argument, in which a path such as /etc/corosync leads to the machine's file."""
     match = re.fullmatch(r"(--[\w-]+=)?(/(?!(?:usr/)?s?bin/).+)", word)
     if match and (seen := as_seen(Path(match[2]))) != Path(match[2]):
@@ -83,6 +83,7 @@ def as_seen(path: Path) -> Path:
 
 
 def _projects(folder: Path) -> Iterator[Path]:
+    """Yield `folder` and those of its parents that have a pytest.ini."""
     return (
         above for above in (folder, *folder.parents) if os.access(above / "pytest.ini", os.R_OK)
     )

@@ -24,11 +24,13 @@ def command_in(labs: Path) -> Path:
     """
     tree, venv = labs / FOLDER, labs / VENV
     mine = f"{PACKAGE} {(PACKAGE / '__init__.py').stat().st_ctime_ns}"
-    if not inside(tree, MARK).exists() or _text(venv / ".installed") != mine:
+    if not inside(tree, MARK).exists() or _text_or_empty(venv / ".installed") != mine:
         with alone(tree):
             install(tree, LISTS)
             _install_libraries(tree, venv)
-            if _text(venv / ".installed") != mine:  # another process may have done it meanwhile
+            if (
+                _text_or_empty(venv / ".installed") != mine
+            ):  # another process may have done it meanwhile
                 _install_package(venv)
                 (venv / ".installed").write_text(mine)
     if door.tree_of(venv) != tree:  # the folder was moved, and the commands name their Python
@@ -38,8 +40,9 @@ def command_in(labs: Path) -> Path:
 
 
 def _install_libraries(tree: Path, venv: Path) -> None:
+    """Install the locked libraries into `venv`, unless it has exactly these."""
     lock = PROJECT / "requirements.lock"
-    if _text(venv / ".locked") != (wanted := f"{PYTHON}\n{lock.read_text()}"):
+    if _text_or_empty(venv / ".locked") != (wanted := f"{PYTHON}\n{lock.read_text()}"):
         say(f"installing the Python tools into {venv} (about a minute)")
         door.make(tree, venv)
         _pip(venv, "--no-compile", "--require-hashes", "--requirement", str(lock))
@@ -48,6 +51,7 @@ def _install_libraries(tree: Path, venv: Path) -> None:
 
 
 def _install_package(venv: Path) -> None:
+    """Install this copy of Quorate into `venv`."""
     source = venv / "source"
     shutil.rmtree(source, ignore_errors=True)
     shutil.copytree(PACKAGE, source / "harness/quorate", ignore=shutil.ignore_patterns("*.pyc"))
@@ -58,10 +62,12 @@ def _install_package(venv: Path) -> None:
 
 
 def _pip(venv: Path, *words: str) -> None:
+    """Run pip in `venv` with the arguments `words`. Raises TreeError if it fails."""
     command = [str(venv / "bin/python3"), *PIP, *words]
     if subprocess.run(command, stdin=subprocess.DEVNULL, stdout=2, check=False).returncode:
         raise TreeError("pip failed in the Debian tree; check https_proxy and PIP_INDEX_URL")
 
 
-def _text(file: Path) -> str:
+def _text_or_empty(file: Path) -> str:
+    """Return the text of `file`, or "" if there is none."""
     return file.read_text() if file.is_file() else ""

@@ -71,12 +71,14 @@ def bind(source: Path, target: Path) -> None:
 
 
 def _is_free(path: Path) -> bool:
+    """Return whether `path` is empty or missing, so that a mount there hides nothing."""
     with suppress(OSError):
         return not any(path.iterdir()) if path.is_dir() else not path.stat().st_size
     return True
 
 
 def _pivot(tree: Path) -> None:
+    """Make `tree` the root folder of this process, in a mount namespace of its own."""
     user, group = os.geteuid(), os.getegid()
     try:
         os.unshare(os.CLONE_NEWNS | (os.CLONE_NEWUSER if user else 0))
@@ -87,7 +89,9 @@ def _pivot(tree: Path) -> None:
         _mount("none", "/", "", SLAVE | RECURSIVE)
         _mount(tree, tree, "", BIND)
         inside(tree, HOST).mkdir(exist_ok=True)
-        _check(_libc.syscall(PIVOT_ROOT, bytes(tree), bytes(inside(tree, HOST))), "pivot_root")
+        _raise_if_failed(
+            _libc.syscall(PIVOT_ROOT, bytes(tree), bytes(inside(tree, HOST))), "pivot_root"
+        )
     except OSError as error:
         way_out = "type the same with sudo" if user else "a container needs `--privileged`"
         why = f"{error.filename or 'unshare'}: {error.strerror}"
@@ -98,11 +102,13 @@ def _pivot(tree: Path) -> None:
 
 
 def _mount(source: str | Path, target: str | Path, kind: str, flags: int = 0) -> None:
+    """Call mount(2). `kind` is the type of file system. Raises OSError."""
     words = (os.fsencode(word) for word in (source, target, kind))
-    _check(_libc.mount(*words, ctypes.c_ulong(flags), b"mode=755"), f"mount {target}")
+    _raise_if_failed(_libc.mount(*words, ctypes.c_ulong(flags), b"mode=755"), f"mount {target}")
 
 
-def _check(result: int, what: str) -> None:
+def _raise_if_failed(result: int, what: str) -> None:
+    """Raise OSError with errno if `result`, that of the system call `what`, is not 0."""
     if result:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()), what)
 

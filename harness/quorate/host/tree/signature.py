@@ -27,21 +27,23 @@ def signed_text(message: bytes) -> str | None:
             b"".join(map(base64.b64decode, ARMOUR.findall(KEYS.read_text())))
         )
         (folder / "message").write_bytes(message)
-        return (folder / "text").read_text("utf-8") if _is_good(folder) else None
+        return (folder / "text").read_text("utf-8") if _has_good_signature(folder) else None
 
 
-def _is_good(folder: Path) -> bool:
+def _has_good_signature(folder: Path) -> bool:
+    """Return whether the file `message` in `folder` is signed by one of the `keys` there."""
     files = ("--keyring", "./keys", "--output", "text", "message")
     if gpgv := shutil.which("gpgv") or shutil.which("gpgv2"):
         # gpgv fails if it lacks any one key, and the key of the next release will sign too.
-        done = _run([gpgv, "--homedir", ".", "--status-fd", "1", *files], folder)
+        done = _run_in([gpgv, "--homedir", ".", "--status-fd", "1", *files], folder)
         results = set(re.findall(rb"(?m)^\[GNUPG:\] (\w+)", done.stdout))
         is_sound = not results & {b"BADSIG", b"ERROR", b"NODATA", b"UNEXPECTED"}
         return b"GOODSIG" in results and is_sound and done.stdout.count(b"] PLAINTEXT ") == 1
     if sqv := shutil.which("sqv"):
-        return _run([sqv, "--cleartext", *files], folder).returncode == 0
+        return _run_in([sqv, "--cleartext", *files], folder).returncode == 0
     raise TreeError("Debian's signature cannot be verified; install gpgv (package gnupg2) or sqv")
 
 
-def _run(command: list[str], folder: Path) -> subprocess.CompletedProcess[bytes]:
+def _run_in(command: list[str], folder: Path) -> subprocess.CompletedProcess[bytes]:
+    """Run `command` in `folder`, and capture its output. It may fail."""
     return subprocess.run(command, cwd=folder, capture_output=True, check=False)

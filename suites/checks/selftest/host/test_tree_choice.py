@@ -128,7 +128,7 @@ def test_a_path_in_a_command_leads_to_the_machines_file(tmp_path, monkeypatch, w
         (tmp_path / name).mkdir(parents=True)
     (tmp_path / "var/tmp").symlink_to("/var/tmp")
     monkeypatch.setattr(entry, "HOST", tmp_path)
-    assert entry.translated(word) == seen.replace("HOST", str(tmp_path))
+    assert entry.with_tree_paths(word) == seen.replace("HOST", str(tmp_path))
 
 
 @pytest.mark.parametrize(
