@@ -64,7 +64,7 @@ class Outcome:
         expected = consequences(topology, hosts, fault, self._in_place)
         if limits:
             stated = self._limits_of_class(expected.impact.limits) if limits is True else limits
-            self._require(expected, stated, from_now=from_now)
+            self._require_limits(expected, stated, from_now=from_now)
         for name in () if expected.quorate else _to_fence(expected, before):
             why = "nobody can confirm its loss without quorum"
             self._cluster.allow_fencing(topology.nodes[name], why, when="quorum returns")
@@ -77,12 +77,16 @@ class Outcome:
             self._in_place.remove(fault)
 
     def _limits_of_class(self, name: str) -> FaultObjectives:
+        """Return the limits of the class of fault `name`; for "", those of unaffected guests."""
         objectives = self._objectives
         if not name:
             return FaultObjectives(objectives.unaffected, objectives.unaffected)
         return getattr(objectives, name) if name in CLASSES else objectives.own[name]
 
-    def _require(self, expected: Consequences, limits: FaultObjectives, *, from_now: bool) -> None:
+    def _require_limits(
+        self, expected: Consequences, limits: FaultObjectives, *, from_now: bool
+    ) -> None:
+        """Require of each guest's client the part of `limits` that fits its `expected` fate."""
         parts = {**vars(limits), "unaffected": self._objectives.unaffected}
         for name, fate in expected.guests.items():
             if fate.nodes and from_now:
@@ -101,8 +105,8 @@ class Outcome:
             for guest, fate in expected.guests.items()
             if fate.part == "hit" and fate.nodes
         }
-        nobody_else_fenced, *stay_down = self._lasting(expected, before)
-        due = self._fencings(expected, before)
+        nobody_else_fenced, *stay_down = self._lasting_conditions(expected, before)
+        due = self._expected_fencings(expected, before)
         for guest, names in refuges.items():
             due.append(runs_on(topology.guests[guest], *(topology.nodes[name] for name in names)))
         if expected.impact.member in ("stays", "leaves"):
@@ -115,7 +119,8 @@ class Outcome:
         for guest in refuges:
             cluster.wait_until_answered(self._clients[guest])
 
-    def _fencings(self, expected: Consequences, before: ClusterStatus) -> list[Condition]:
+    def _expected_fencings(self, expected: Consequences, before: ClusterStatus) -> list[Condition]:
+        """Return the conditions for the `expected` fencings, counted from the snapshot `before`."""
         fencings = [
             fenced(self._cluster.topology.nodes[name], times=1 + before.view.times_fenced(name))
             for name in _to_fence(expected, before)
@@ -127,7 +132,9 @@ class Outcome:
             else fencings
         )
 
-    def _lasting(self, expected: Consequences, before: ClusterStatus) -> Iterator[Condition]:
+    def _lasting_conditions(
+        self, expected: Consequences, before: ClusterStatus
+    ) -> Iterator[Condition]:
         """Yield that no other node is fenced, and that no guest starts which must stay down."""
         topology, impact = self._cluster.topology, expected.impact
         allowed = {fencing.target for fencing in before.view.fencings}

@@ -108,7 +108,7 @@ class Trial:
         self._timeline.note(
             self._observation.opened(test, fail_on_new_lines=strict, risks=self._risks)
         )
-        self._observation.begin(self._verify)
+        self._observation.begin(self._wait_until_healthy)
         for client in self.clients.values() if self._baseline else ():
             client.hopeless = self._overdue
         self._timeline.note(Settled())
@@ -151,7 +151,7 @@ class Trial:
             self._timeline.note(Recovered())
         elif self._returns:
             self.recover()
-        self._raise(self.judge())
+        self._raise_for_verdict(self.judge())
 
     def recover(self) -> None:
         """Wait as `wait_until_settled` does, and note that the cluster has recovered."""
@@ -170,7 +170,10 @@ class Trial:
         self._confirm_settled()
 
     def _confirm_settled(self) -> None:
-        """The last snapshot may lie between two transitions."""
+        """Wait until Pacemaker is idle, and check again that the cluster is settled and serves.
+
+        The last snapshot may lie between two transitions.
+        """
         cluster = self._cluster
         cluster.wait_for_pacemaker(within=cluster.timings.patience)
         cluster.wait_until(settled(cluster.topology), within=cluster.timings.patience)
@@ -206,7 +209,7 @@ class Trial:
         if failed and self._freeze and not self.folder.name.startswith(confirmation.PREFIX):
             self._freeze_lab()
         if failed and blame(error) == "lab":  # or the test would count as invalid, and run again
-            self._raise(judgement)
+            self._raise_for_verdict(judgement)
         return failed
 
     def amend(self, error: BaseException) -> None:
@@ -279,13 +282,17 @@ class Trial:
             self._observation.wait_until_served(guests=booting)
 
     def _overdue(self) -> str | None:
-        """A client asks many times a second, which is too often for a snapshot."""
+        """Return why a guest is down beyond its limit, or None. It looks once in each `POLL`.
+
+        A client asks many times a second, which is too often for a snapshot.
+        """
         if lab_time.now_s() < self._next_look_s:
             return None
         self._next_look_s = lab_time.now_s() + POLL.total_seconds()
         return overdue(self._timeline, self._cluster.topology, self._cluster.status)
 
-    def _verify(self) -> None:
+    def _wait_until_healthy(self) -> None:
+        """Wait until the restored cluster is settled, and nothing has failed."""
         healthy = settled(self._cluster.topology) & nothing_failed()
         within = self._cluster.timings.restored_patience
         self._cluster.wait_until(healthy, within=within, every=CHECK_PERIOD)
@@ -302,13 +309,15 @@ class Trial:
         self.wait_until_served()
         self._observation.wait_until_served(after_s=self._cluster.timings.write_period_ms / 1000)
 
-    def _raise(self, judgement: Judgement) -> None:
+    def _raise_for_verdict(self, judgement: Judgement) -> None:
+        """Raise Invalid or Broken if `judgement` is INVALID or FAIL."""
         if judgement.verdict is Verdict.INVALID:
             raise Invalid(why(judgement))
         if judgement.verdict is Verdict.FAIL:
             raise Broken(why(judgement))
 
     def _freeze_lab(self) -> None:
+        """Save the lab as it is for `quorate thaw`. A failure to do so is only logged."""
         try:
             self._cluster.target.baseline.freeze(self._name)
         except LabError as error:

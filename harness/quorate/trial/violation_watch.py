@@ -45,21 +45,24 @@ class ViolationWatch:
         self._ended.set()
 
     def _watch(self) -> None:
+        """Judge the record in each period, and signal the main thread at the first violation."""
         main = threading.main_thread().ident
         assert main is not None
         while not self._ended.wait(self._period.total_seconds()):
-            self._finding = self._violation()
+            self._finding = self._first_violation()
             if self._finding:
                 signal.pthread_kill(main, signal.SIGUSR1)
                 return
 
-    def _violation(self) -> Finding | None:
+    def _first_violation(self) -> Finding | None:
+        """Return the first violation of a watched invariant in the record so far, or None."""
         record = self._timeline.record()
         findings = (finding for finding in violations(record) if finding.is_of(*self._numbers))
         fault_s = record.faults[0].at_s if record.faults else record.settled_s
         return next((counted_from(fault_s, finding) for finding in findings), None)
 
     def _end_test(self) -> None:
+        """Raise the violation in the main thread, once. This handles the watch's signal."""
         if self._finding and not self._ended.is_set():
             self._ended.set()
             raise ClusterError(f"ended early: {sentence(self._finding)}")
