@@ -71,6 +71,7 @@ def is_covered_today(breach: Breach, risks: Sequence[Risk]) -> bool:
 
 
 def _kind_of(finding: Finding) -> str:
+    """Return in words what `finding` is: a failed wait, a log line or a state."""
     if finding.is_of("expected"):
         return "failed wait or assertion"
     return "log line" if finding.is_of("I9.line", "I9.more") else "state"
@@ -151,6 +152,7 @@ def _unmet_condition(record: Record, finding: Finding) -> Iterator[str]:
 
 
 def _missing_parts(failure: Failure) -> set[str]:
+    """Return the parts of the awaited condition that did not hold in `failure`."""
     unmet = failure.unmet
     return set(unmet.missing) - {unmet.sentence} if unmet else set()
 
@@ -165,10 +167,12 @@ def _logged_text(record: Record, finding: Finding) -> str:
 
 
 def _line_pattern(line: ErrorLine) -> str:
+    """Return the program and the text of `line`, with `#` for its figures."""
     return f"{line.who}: {_without_figures(line.text)}"
 
 
 def _without_figures(text: str) -> str:
+    """Return `text` with `#` for each figure that is no part of a name."""
     return NAME_OR_FIGURE.sub(lambda match: match["name"] or "#", text)
 
 
@@ -180,6 +184,7 @@ def _states(finding: Finding) -> Iterator[str]:
 
 
 def _as_words(fact: JsonValue) -> str:
+    """Return `fact` as text. The items of a list or mapping are sorted."""
     if isinstance(fact, dict):
         return " ".join(f"{key}={value}" for key, value in sorted(fact.items()))
     if isinstance(fact, list):

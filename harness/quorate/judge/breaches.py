@@ -30,21 +30,23 @@ def breach_of(record: Record, finding: Finding) -> Breach:
     shown = shown_causes(record, finding)
     for cause in shown:
         if _explains(record, cause, finding, shown):
-            return _breach(record, finding, cause)
-    return _breach(record, finding, NO_KNOWN_CAUSE)
+            return _breach_with_cause(record, finding, cause)
+    return _breach_with_cause(record, finding, NO_KNOWN_CAUSE)
 
 
 def tolerated_s(record: Record, finding: Finding, period: Stretch) -> float:
     """Return how many seconds of `period` are those of a limit, or of an accepted cause."""
     shown = shown_causes(record, finding)
-    tolerated = [cause for cause in shown if _breach(record, finding, cause).verdict.is_green]
+    tolerated = [
+        cause for cause in shown if _breach_with_cause(record, finding, cause).verdict.is_green
+    ]
     return cost_s(record, tolerated, finding, period)
 
 
 def needs_journals(record: Record, finding: Finding) -> bool:
     """Return whether the journals decide if `finding` is a limit, or of an accepted cause."""
     return any(
-        _breach(record, finding, cause).verdict.is_green
+        _breach_with_cause(record, finding, cause).verdict.is_green
         for cause in causes_about(record, finding)
         if cause.evidence or cause.lengthens == "resync"
     )
@@ -66,7 +68,8 @@ def may_tolerate_outage(record: Record) -> bool:
     return not rules.isdisjoint({"limit", "limit.reads", "limit.writes"})
 
 
-def _breach(record: Record, finding: Finding, cause: KnownCause) -> Breach:
+def _breach_with_cause(record: Record, finding: Finding, cause: KnownCause) -> Breach:
+    """Return `finding` with the verdict of its `cause`, or ACCEPTED if a risk covers it."""
     verdict = cause.verdict
     note = f"{cause.why} (known_gap in the test)" if verdict is Verdict.ACCEPTED else ""
     if verdict is Verdict.FAIL:

@@ -150,10 +150,12 @@ def _holds(record: Record, guest: str, node: str) -> list[Stretch]:
 
 
 def _fault_s(cause: KnownCause) -> float:
+    """Return when the fault of `cause` was injected; 0 if it has none."""
     return cause.fault.at_s if cause.fault else 0.0
 
 
 def _victims(cause: KnownCause) -> set[str]:
+    """Return the nodes that the fault of `cause` hit."""
     return set(cause.fault.victims) if cause.fault else set()
 
 

@@ -42,12 +42,15 @@ def timed_limits(timers: Timers) -> Classes:
 
 def too_low(classes: Classes, timers: Timers) -> list[str]:
     """Return each limit that a healthy cluster can miss, because its timers take longer."""
-    return [
-        f"{key} is {limit_s:g} s, but the plan's timers alone can take {sum(seconds):.1f} s"
-        for key, seconds in waits(timers)
-        if (limit_s := limit_at(classes, key)) and limit_s <= sum(seconds)
-        if timers.holds_writes or ".bystander." not in key
-    ]
+    lines = []
+    for key, seconds in waits(timers):
+        if ".bystander." in key and not timers.holds_writes:
+            continue
+        limit_s, wait_s = limit_at(classes, key), sum(seconds)
+        if limit_s and limit_s <= wait_s:
+            why = f"the plan's timers alone can take {wait_s:.1f} s"
+            lines.append(f"{key} is {limit_s:g} s, but {why}")
+    return lines
 
 
 def limit_at(classes: Classes, key: str) -> Any:
@@ -79,4 +82,5 @@ def _on_real_servers(classes: Classes, restart_s: int) -> Classes:
 
 
 def _lengthen(outages: dict[str, float], more_s: float) -> None:
+    """Add `more_s` to `longest_s` in the limits `outages`, up to `LONGEST_S`."""
     outages["longest_s"] = min(LONGEST_S, outages["longest_s"] + more_s)

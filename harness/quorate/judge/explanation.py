@@ -53,7 +53,7 @@ def forbids_pass(doubt: Doubt) -> bool:
     return not doubt.is_of("load", "unsteady")
 
 
-def explained(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool:
+def is_explained(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool:
     """Return whether one of the doubts can explain what was found."""
     if any(doubt.is_of("damaged") for doubt in doubts) or _all_witnesses_blind(finding, doubts):
         return True

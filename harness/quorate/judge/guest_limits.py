@@ -132,6 +132,7 @@ class GuestObjective:
         return replace(self, limits=self.limits.model_validate(limits), allowances=allowances)
 
     def _events_of_hit(self, guest: str, limits: HitLimits) -> Iterator[Event]:
+        """Yield the objectives for the phases and the redundancy of a `guest` that a fault hits."""
         phases = limits.phases.model_dump(exclude_none=True) if limits.phases else {}
         for key, longest_s in phases.items():
             ends_with = key.removesuffix("_s")

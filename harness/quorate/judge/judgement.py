@@ -52,13 +52,13 @@ class Outage(Stored):
     over: bool
 
     @classmethod
-    def of(cls, one: outage.Outage) -> Outage:
+    def of(cls, measured: outage.Outage) -> Outage:
         """Return a measured outage as it is stored, in seconds with three decimals."""
         return cls(
-            after_s=None if one.after_s is None else round(one.after_s, 3),
-            length_s=round(one.length.total_seconds(), 3),
-            resolution_s=round(one.resolution.total_seconds(), 3),
-            over=one.over,
+            after_s=None if measured.after_s is None else round(measured.after_s, 3),
+            length_s=round(measured.length.total_seconds(), 3),
+            resolution_s=round(measured.resolution.total_seconds(), 3),
+            over=measured.over,
         )
 
 
@@ -72,13 +72,13 @@ class Phase(Stored):
     """Whether the first moment certainly came before the second."""
 
     @classmethod
-    def of(cls, one: phases.Phase) -> Phase:
+    def of(cls, measured: phases.Phase) -> Phase:
         """Return a measured phase as it is stored, in seconds with three decimals."""
         return cls(
-            phase=f"{one.begin.what} → {one.end.what}",
-            length_s=round(one.length.total_seconds(), 3),
-            uncertainty_s=round(one.uncertainty.total_seconds(), 3),
-            distinct=one.distinct,
+            phase=f"{measured.begin.what} → {measured.end.what}",
+            length_s=round(measured.length.total_seconds(), 3),
+            uncertainty_s=round(measured.uncertainty.total_seconds(), 3),
+            distinct=measured.distinct,
         )
 
 
@@ -182,9 +182,11 @@ class Judgement(Stored):
     @property
     def differing(self) -> list[str]:
         """The own VMs whose replicas differ without a known cause."""
-        found = [one.subject for one in self.untested if one.is_of("untested.copies")]
-        of_format_8 = (re.match(r"why the replicas of (\S+)", one.subject) for one in self.untested)
-        return [*found, *(match[1] for match in of_format_8 if match)]
+        guests = [finding.subject for finding in self.untested if finding.is_of("untested.copies")]
+        of_format_8 = (
+            re.match(r"why the replicas of (\S+)", finding.subject) for finding in self.untested
+        )
+        return [*guests, *(match[1] for match in of_format_8 if match)]
 
     @property
     def reasons(self) -> tuple[Finding, ...]:

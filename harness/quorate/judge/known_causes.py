@@ -95,7 +95,7 @@ def possible_causes(record: Record) -> list[KnownCause]:
     return causes + [_cause_of_gap(gap) for gap in gaps]
 
 
-def filled(pattern: str, names: Names) -> str:
+def fill_in_names(pattern: str, names: Names) -> str:
     """Return `pattern` with an expression for any of the `names` in place of their `<key>`.
 
     Example:
@@ -185,10 +185,11 @@ def _names_of_vm(record: Record, guest: str, host: str) -> dict[str, list[str]]:
 
 
 def _with_filled_patterns(cause: KnownCause, names: Names) -> KnownCause:
+    """Return `cause` with the `names` in place of each `<key>` of its patterns."""
     return replace(
         cause,
-        subject=filled(cause.subject, names),
-        evidence=filled(cause.evidence, names),
-        logged_on=filled(cause.logged_on, names),
-        also_logged=tuple(filled(pattern, names) for pattern in cause.also_logged),
+        subject=fill_in_names(cause.subject, names),
+        evidence=fill_in_names(cause.evidence, names),
+        logged_on=fill_in_names(cause.logged_on, names),
+        also_logged=tuple(fill_in_names(pattern, names) for pattern in cause.also_logged),
     )

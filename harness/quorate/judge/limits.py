@@ -230,5 +230,6 @@ def _objectives_of(
     unaffected: GuestObjective,
     named: Callable[[str, BystanderLimits], GuestObjective] = GuestObjective,
 ) -> FaultObjectives:
+    """Return the `limits` of the class `fault` as objectives for hit guests and bystanders."""
     bystander = named(f"{fault}.bystander", limits.bystander) if limits.bystander else unaffected
     return FaultObjectives(named(f"{fault}.hit", limits.hit), bystander)

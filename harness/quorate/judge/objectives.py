@@ -6,7 +6,14 @@ from quorate.judge.allowances import with_restart
 from quorate.judge.measures.outage import echoes, read_subjects, reads, writes
 from quorate.judge.measures.performance import loads
 from quorate.judge.measures.slowness import AROUND_S, MOST, slowness
-from quorate.judge.results import Excused, Measured, Timed, counted, result_of_losses, results_of
+from quorate.judge.results import (
+    Excused,
+    Measured,
+    Timed,
+    countable_outages,
+    result_of_losses,
+    results_of,
+)
 from quorate.judge.untested import is_measurable
 from quorate.plan.corosync import CONSENSUS
 from quorate.record.events import (
@@ -61,6 +68,7 @@ def missed(record: Record) -> list[Finding]:
 
 
 def _as_finding(result: Measured) -> Finding:
+    """Return the measured `result` as a plain finding, without whether it was met."""
     return Finding.model_validate(result.model_dump(exclude={"met"}))
 
 
@@ -81,7 +89,7 @@ def unended(record: Record) -> Iterator[Finding]:
     ):
         for subject in subjects:
             longest_silence_s = LAST_ASKED_S * terms_of(record, subject).patience
-            for outage in counted(outages_of(record, subject)):
+            for outage in countable_outages(outages_of(record, subject)):
                 # Of a client that died in an outage, nobody knows the end.
                 silent_s = record.observed_until_s - outage.ended_s
                 if outage.over or silent_s > longest_silence_s:

@@ -61,17 +61,17 @@ def result_of_losses(record: Record, objective: LossObjective) -> Measured:
     """Return how many acknowledged writes of the guest were lost."""
     stores = stores_of(record, objective.guest)
     if not stores or not all(writes_to(record, store) for store in stores):
-        return _result(promises.lost_writes(objective.guest, objective=objective.name), None)
+        return _as_measured(promises.lost_writes(objective.guest, objective=objective.name), None)
     lost = {store: len(losses(record, store).lost) for store in stores}
     count = sum(lost.values())
     lossy_stores = {store: number for store, number in lost.items() if number}
     finding = promises.lost_writes(
         objective.guest, None, count, objective.most, objective=objective.name, stores=lossy_stores
     )
-    return _result(finding, count <= objective.most)
+    return _as_measured(finding, count <= objective.most)
 
 
-def counted(outages: Sequence[Outage]) -> list[Outage]:
+def countable_outages(outages: Sequence[Outage]) -> list[Outage]:
     """Return the outages without one that may be only a slow last request."""
     return [
         outage
@@ -117,7 +117,7 @@ def _result_of_service(
     """Return the result for the `outages` of one service. None means that nobody asked it."""
     unmeasured = rule(subject, objective=objective.name)
     if outages is None:
-        return _result(unmeasured, None)
+        return _as_measured(unmeasured, None)
     from_s, until_s = in_force(record, objective)
     whole = [outage for outage in outages if from_s < outage.ended_s <= until_s]
     delays = injected_delays(record, unmeasured)
@@ -161,7 +161,8 @@ def _silent_until_fenced(record: Record, outages: Sequence[Outage]) -> list[Outa
     return [replace(early[-1], began_s=early[0].began_s), *others]
 
 
-def _result(finding: Finding, met: bool | None) -> Measured:
+def _as_measured(finding: Finding, met: bool | None) -> Measured:
+    """Return `finding` with whether its objective was `met`; None is not measured."""
     return Measured(**dict(finding), met=met)
 
 
@@ -183,7 +184,7 @@ def _compare_outages(
     outages: Sequence[Outage],
 ) -> Measured:
     """Return whether the longest of `outages`, and the others together, meet `objective`."""
-    lasting = sorted(counted(outages), key=lambda outage: outage.length)
+    lasting = sorted(countable_outages(outages), key=lambda outage: outage.length)
     *further, longest_s = [outage.length.total_seconds() for outage in lasting] or [0.0]
     has_few_others = len(further) <= objective.further and sum(further) <= objective.further_s
     longest = lasting[-1] if lasting else None
@@ -202,7 +203,7 @@ def _compare_outages(
         after_s=[*sorted(after_s)],
         **({"restart_s": limit.restart_s} if limit.restart_s else {}),
     )
-    return _result(finding, has_few_others and longest_s <= limit.longest_s)
+    return _as_measured(finding, has_few_others and longest_s <= limit.longest_s)
 
 
 def _results_of_phase(
@@ -222,10 +223,10 @@ def _results_of_phase(
         finding = promises.in_phase(
             guest, period, length_s, limit_s, objective=name, phase=ends_with
         )
-        yield _result(finding, length_s <= limit_s)
+        yield _as_measured(finding, length_s <= limit_s)
     elif "answer" in seen:
         finding = promises.in_phase(guest, limit=limit_s, objective=name, phase=ends_with)
-        yield _result(finding, None)
+        yield _as_measured(finding, None)
 
 
 def _result_of_redundancy(record: Record, objective: RedundancyObjective) -> Measured:
@@ -237,4 +238,4 @@ def _result_of_redundancy(record: Record, objective: RedundancyObjective) -> Mea
         promises.redundant, objective.guest, None, length_s, limit_s, objective=objective.name
     )
     finding = result(spared_s=more_s) if more_s else result()
-    return _result(finding, None if length_s is None else length_s <= limit_s)
+    return _as_measured(finding, None if length_s is None else length_s <= limit_s)

@@ -3,7 +3,7 @@
 import re
 
 from quorate.judge.cause_checks import CHECKS, period_of, reads_waited_with_writes
-from quorate.judge.known_causes import KnownCause, filled, possible_causes
+from quorate.judge.known_causes import KnownCause, fill_in_names, possible_causes
 from quorate.judge.measures.restart import seen_restart_s
 from quorate.judge.measures.write_loss import guest_of
 from quorate.record.events import JournalLine, OutageObjective
@@ -34,10 +34,11 @@ def evidence_s(record: Record, cause: KnownCause, subject: str = "") -> list[flo
     """Return when the evidence of `cause` was logged. `subject` is that of a finding."""
     if not cause.evidence:
         return []
-    return _logged_s(record, filled(cause.evidence, {"subject": [subject]}), cause.logged_on)
+    return _logged_s(record, fill_in_names(cause.evidence, {"subject": [subject]}), cause.logged_on)
 
 
 def _has_evidence(record: Record, cause: KnownCause, finding: Finding) -> bool:
+    """Return whether `record` has each log line of `cause`, and passes its check."""
     if cause.evidence and not evidence_s(record, cause, finding.subject):
         return False
     if not all(_logged_s(record, pattern, "") for pattern in cause.also_logged):
@@ -46,6 +47,7 @@ def _has_evidence(record: Record, cause: KnownCause, finding: Finding) -> bool:
 
 
 def _is_about(record: Record, cause: KnownCause, finding: Finding) -> bool:
+    """Return whether `cause` names the rule, subject and node of `finding`, within its bound."""
     if not cause.rules:
         return re.search(cause.pattern, first_wording(finding)) is not None
     forms = [finding]

@@ -10,7 +10,7 @@ from quorate.judge.causes import causes
 from quorate.judge.doubts.catalogue import doubts
 from quorate.judge.doubts.evidence import stores_unread
 from quorate.judge.doubts.slowness import too_slow
-from quorate.judge.explanation import explained, forbids_pass
+from quorate.judge.explanation import forbids_pass, is_explained
 from quorate.judge.invariants.catalogue import violations
 from quorate.judge.invariants.fallbacks import fallbacks
 from quorate.judge.invariants.log_errors import known_lines, new_lines, retried_promotions
@@ -45,7 +45,7 @@ def judge(record: Record, risks: Sequence[Risk] = ()) -> Judgement:
     reasons = [*doubts(record), *(too_slow(record, broken) if broken else ())]
     if not broken and not record.ended_well:  # a limit or an accepted risk has ended the test
         reasons += stores_unread(record)
-    sure = [finding for finding in broken if not explained(record, finding, reasons)]
+    sure = [finding for finding in broken if not is_explained(record, finding, reasons)]
     if broken and not sure and not reasons:  # a slow machine explains a limit that was just missed
         reasons += too_slow(record, [Finding(rule="test")], least=1.0)
     unsure, invalid = (
@@ -169,6 +169,7 @@ def _service_with_phases(record: Record, outages: Sequence[outage.Outage], guest
 
 
 def _service_without_phases(outages: Sequence[outage.Outage]) -> Service:
+    """Return the `outages` of a service as they are stored."""
     return Service(outages=tuple(map(Outage.of, outages)))
 
 

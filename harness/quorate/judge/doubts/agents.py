@@ -58,6 +58,7 @@ def _is_effect_of_fault(record: Record, event: Blind) -> bool:
 
 
 def _had_power(record: Record, event: Blind) -> bool:
+    """Return whether the node of `event` had power then, and kept it for a second."""
     return not any(
         period.from_s - 1 <= event.at_s <= period.until_s for period in off(record, event.part)
     )

@@ -72,6 +72,7 @@ def stepped_clocks(record: Record) -> Iterator[Doubt]:
 
 
 def _blinding_its_clock(doubt: Doubt) -> Doubt:
+    """Return `doubt` with the clock of its node as a witness that cannot be relied on."""
     return doubt.blinding(f"clock {doubt.subject}")
 
 

@@ -8,8 +8,8 @@ from math import inf
 from quorate.judge.invariants.error_lines import error_lines
 from quorate.judge.invariants.fencing import in_history
 from quorate.judge.measures import reports
-from quorate.judge.measures.effects import TOKENS, intended
-from quorate.judge.measures.migration import ARRIVED, INCOMING, arrived, old_host
+from quorate.judge.measures.effects import TOKENS, intended_power_losses
+from quorate.judge.measures.migration import ARRIVED, INCOMING, arrived_by_migration, old_host
 from quorate.judge.measures.outage import read_samples, reads
 from quorate.judge.measures.snapshots import agents_see
 from quorate.judge.measures.spans import GuestProcess, primary, processes, waiting
@@ -165,7 +165,8 @@ def _missed_by_stream(
 def _missed_by_consoles(record: Record, guest: str) -> Missed:
     """Yield a boot of `guest`, if no console has a line."""
     booted = not all(
-        arrived(record, guest, process.started_s) for process in processes(record, guest)[1:]
+        arrived_by_migration(record, guest, process.started_s)
+        for process in processes(record, guest)[1:]
     )
     vm = record.topology.guests[guest]
     is_read = vm.kind == "vm" and not vm.image
@@ -263,7 +264,11 @@ def _has_booted(record: Record, guest: str, old: GuestProcess, new: GuestProcess
     restored = any(
         change.guest == guest and change.detail in RESTORED for change in record.of(DomainChange)
     )
-    went_on = restored or arrived(record, guest, new.started_s) or old.alive_at(new.started_s)
+    went_on = (
+        restored
+        or arrived_by_migration(record, guest, new.started_s)
+        or old.alive_at(new.started_s)
+    )
     return not went_on and _was_watched(record, guest, new.started_s)
 
 
@@ -273,7 +278,7 @@ def _missed_in_migration(record: Record, guest: str) -> Missed:
     libvirt's word alone makes a second process harmless. It may report a resume late.
     """
     for span in waiting(record, guest):
-        late_s = APART_S if arrived(record, guest, span.last_s) else 0.0
+        late_s = APART_S if arrived_by_migration(record, guest, span.last_s) else 0.0
         paused, process = Stretch(span.first_s, span.last_s - late_s), (*span.life, span.what)
         loads = (
             load
@@ -315,4 +320,4 @@ def _new_hosts(record: Record, guest: str) -> set[str]:
 def _was_spared(record: Record, node: str) -> bool:
     """Return whether the node worked throughout, and no fault hit it."""
     hit = any(node in fault.victims for fault in record.faults)
-    return not (hit or intended(record, node) or losses_of_power(record, node))
+    return not (hit or intended_power_losses(record, node) or losses_of_power(record, node))

@@ -26,7 +26,7 @@ CPU does not do that: SYSCALL switches interrupts off."""
 def hung_guests(record: Record) -> Iterator[Doubt]:
     """Yield each guest whose kernel spins in one place with interrupts off, before any read."""
     for state in record.of(BootState):
-        has_panicked = "Kernel panic" in _console(record, state.node, state.guest)
+        has_panicked = "Kernel panic" in _console_text(record, state.node, state.guest)
         if _spins(state) and not state.has_read and not has_panicked:
             when = (state.started_s, state.at_s)
             yield disturbed.hung(state.guest, when, state.cpu_s, node=state.node)
@@ -37,7 +37,7 @@ def crashed_guests(record: Record) -> Iterator[Doubt]:
     if record.opened.acceleration != "tcg":
         return
     for node, guest in product(record.opened.data_nodes, record.opened.guests):
-        if AT_SYSCALL.search(_console(record, node, guest)):
+        if AT_SYSCALL.search(_console_text(record, node, guest)):
             changes = (
                 change
                 for change in record.of(DomainChange)
@@ -50,11 +50,15 @@ def crashed_guests(record: Record) -> Iterator[Doubt]:
 
 
 def _spins(state: BootState) -> bool:
+    """Return whether `state` shows a busy kernel in one short loop, with interrupts off."""
     addresses = [int(address, 16) for address in state.addresses]
     in_one_loop = min(addresses) >= KERNEL and max(addresses) - min(addresses) < LOOP_BYTES
     is_busy = state.running and not state.halted and state.cpu_s >= LEAST_CPU_S
     return in_one_loop and is_busy and not state.interruptible
 
 
-def _console(record: Record, node: str, guest: str) -> str:
-    return "\n".join(e.text for e in record.of(ConsoleLine) if e.machine == f"{node}-{guest}")
+def _console_text(record: Record, node: str, guest: str) -> str:
+    """Return all that the console of `guest` has shown on `node`."""
+    return "\n".join(
+        line.text for line in record.of(ConsoleLine) if line.machine == f"{node}-{guest}"
+    )

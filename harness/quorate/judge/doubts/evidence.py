@@ -126,14 +126,16 @@ def _is_out(record: Record, store: str, since_s: float, until_s: float) -> bool:
     ends_s = [
         outage.ended_s for outage in writes(record, store) if outage.length.total_seconds() > IDLE_S
     ]
-    return any(
-        fault.at_s < until_s
-        and since_s <= effects(record, fault).until_s
-        and not any(fault.at_s < end_s < since_s - STEADY_S for end_s in ends_s)
-        for fault in record.faults
-        if fault.may_be_fenced or fault.disturbs_guests
-        if not {*fault.victims}.isdisjoint(record.opened.data_nodes)
-    )
+    for fault in record.faults:
+        can_disturb = fault.may_be_fenced or fault.disturbs_guests
+        hits_data_node = not set(fault.victims).isdisjoint(record.opened.data_nodes)
+        if not (can_disturb and hits_data_node):
+            continue
+        is_at_that_time = fault.at_s < until_s and since_s <= effects(record, fault).until_s
+        had_recovered = any(fault.at_s < end_s < since_s - STEADY_S for end_s in ends_s)
+        if is_at_that_time and not had_recovered:
+            return True
+    return False
 
 
 def final_state(record: Record) -> Iterator[Doubt]:
@@ -145,18 +147,20 @@ def final_state(record: Record) -> Iterator[Doubt]:
         configurations = (event for event in record.of(Configuration) if event.moment == moment)
         configured = {event.node for event in configurations if event.elements and event.files}
         searched = {event.node for event in record.of(Traces) if event.moment == moment}
-        yield from _missing(f"the configuration at the {moment}", nodes - configured)
-        yield from _missing(f"the leftovers at the {moment}", nodes - searched)
+        yield from _doubts_about_unseen(f"the configuration at the {moment}", nodes - configured)
+        yield from _doubts_about_unseen(f"the leftovers at the {moment}", nodes - searched)
     compared = {guest for event in record.of(CopiesCompared) for guest in event.differ}
     if record.offers(FINAL_STATE.name, COPIES):
-        yield from _missing("both copies of the disk", {*replicated(record.topology)} - compared)
+        yield from _doubts_about_unseen(
+            "both copies of the disk", {*replicated(record.topology)} - compared
+        )
     last_fault_s = max([*record.lifts_s, *(fault.at_s for fault in record.faults)], default=0.0)
     surveyed = {
         event.node
         for event in record.of(NodeSurvey)
         if last_fault_s < event.at_s and event.status.boot
     }
-    yield from _missing("the state after the fault", nodes - surveyed)
+    yield from _doubts_about_unseen("the state after the fault", nodes - surveyed)
     views = [
         event for event in record.of(ClusterView) if event.view.members
     ]  # empty: nobody answered
@@ -184,9 +188,10 @@ def state_unasked(record: Record) -> Iterator[Doubt]:
 def stores_unread(record: Record) -> Iterator[Doubt]:
     """Yield each store whose final content was not observed: a lost write could be in it."""
     read = {e.store for e in record.of(StoreRead)} | {e.store for e in record.of(StoreUnread)}
-    yield from _missing("the final content", set(record.opened.stores) - read)
+    yield from _doubts_about_unseen("the final content", set(record.opened.stores) - read)
 
 
-def _missing(what: str, names: Iterable[str]) -> Iterator[Doubt]:
+def _doubts_about_unseen(what: str, names: Iterable[str]) -> Iterator[Doubt]:
+    """Yield a doubt for each of `names` whose final `what` was not observed."""
     for name in sorted(names):
         yield unseen.state(name, what=what)

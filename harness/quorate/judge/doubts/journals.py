@@ -23,7 +23,7 @@ OF_OTHERS = re.compile(r"kernel messages| from (?!\S*(corosync|pacemaker))")
 def incomplete_journals(record: Record) -> Iterator[Doubt]:
     """Yield each journal that was not read completely, of nodes that have power at the end."""
     for node in record.opened.nodes:
-        for doubt in (*_journal_of(record, node), *_late_journals(record, node)):
+        for doubt in (*_gaps_in_journal(record, node), *_late_journals(record, node)):
             yield doubt.blinding(f"journals {node}")
     yield from _lost_lines(record)
 
@@ -43,17 +43,18 @@ def _lost_lines(record: Record) -> Iterator[Doubt]:
     yield from doubts.values()
 
 
-def _journal_of(record: Record, node: str) -> Iterator[Doubt]:
+def _gaps_in_journal(record: Record, node: str) -> Iterator[Doubt]:
+    """Yield a doubt if the journal of `node` lacks its beginning, its end, or a boot."""
     slack_s = _journal_slack_s(record)
-    read = {e.boot: e for e in record.of(JournalRead) if e.node == node}
+    read = {reading.boot: reading for reading in record.of(JournalRead) if reading.node == node}
     if is_gone(record, node):
         return
     if not read:
         yield unseen.journal(node)
         return
-    if min(e.since_s for e in read.values()) > record.settled_s + slack_s:
+    if min(reading.since_s for reading in read.values()) > record.settled_s + slack_s:
         yield unseen.journal(node, part="from the beginning")
-    if max(e.until_s for e in read.values()) < record.observed_until_s - slack_s:
+    if max(reading.until_s for reading in read.values()) < record.observed_until_s - slack_s:
         yield unseen.journal(node, part="to the end")
     for life in sorted(boots(record)):
         if life.node == node and life.boot not in read:
@@ -69,9 +70,11 @@ def _late_journals(record: Record, node: str) -> Iterator[Doubt]:
 
 
 def _journal_slack_s(record: Record) -> float:
+    """Return how many seconds a journal may lack at either end."""
     watching = record.opened.observers.get(JOURNALS.name)
     return watching.longest_hole_s if watching else 0.0
 
 
 def _is_from_logging(line: JournalLine) -> bool:
+    """Return whether `line` is from the kernel or from a program that keeps the logs."""
     return line.who in ("systemd-journald", "systemd-journal", "kernel", "rsyslogd", "journal")

@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
-from quorate.judge.measures.slowness import needed
+from quorate.judge.measures.slowness import needed_cpu_share
 from quorate.record.events import HostLoad, IcmpSample, JournalLine, Read
 from quorate.record.finding import Doubt
 from quorate.record.journal_lines import corosync_starts, memberships, not_scheduled
@@ -82,7 +82,7 @@ def _not_made_up(load: HostLoad, share: float) -> float:
 
 def _stolen(record: Record, loads: Sequence[HostLoad]) -> Iterator[Doubt]:
     """Yield when the hypervisor under this machine left too little for the lab."""
-    enough = (1 - MOST_MISSED) * min(1.0, needed(record, record.settled_s, record.end_s))
+    enough = (1 - MOST_MISSED) * min(1.0, needed_cpu_share(record, record.settled_s, record.end_s))
     shares = [_not_made_up(load, load.stolen) for load in loads]
     for busy, share in _busy(loads, shares, WINDOW_S, 1 - enough):
         yield Doubt(

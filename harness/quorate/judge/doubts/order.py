@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from itertools import chain
 
-from quorate.judge.invariants.catalogue import checked, violations
+from quorate.judge.invariants.catalogue import checked_invariants, violations
 from quorate.judge.invariants.fencing import nothing_before_fencing
 from quorate.judge.invariants.placement import only_with_quorum
 from quorate.judge.invariants.single_copy import (
@@ -11,7 +11,7 @@ from quorate.judge.invariants.single_copy import (
     never_two_primaries,
     never_two_writers,
 )
-from quorate.judge.measures.migration import arrived, old_host
+from quorate.judge.measures.migration import arrived_by_migration, old_host
 from quorate.record.events import ClockReading
 from quorate.record.finding import Doubt
 from quorate.record.rules import unseen
@@ -33,10 +33,12 @@ def unsure_order(record: Record) -> Iterator[Doubt]:
     """
     exact = record.without(ClockReading)
     certain = {(finding.rule, finding.subject) for finding in violations(record)}
-    checks = [invariant.check for invariant in checked(record) if invariant.check in CHECKS]
+    checks = [
+        invariant.check for invariant in checked_invariants(record) if invariant.check in CHECKS
+    ]
     for finding in chain.from_iterable(check(exact) for check in checks):
         outside = old_host(record, finding.subject, finding.from_s or 0.0)
-        migrated = outside or arrived(record, finding.subject, finding.from_s)
+        migrated = outside or arrived_by_migration(record, finding.subject, finding.from_s)
         if (finding.rule, finding.subject) not in certain and not migrated:
             yield unseen.order(
                 finding.subject, finding.from_s, invariant=finding.rule.partition(".")[0]

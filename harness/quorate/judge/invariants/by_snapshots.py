@@ -6,7 +6,7 @@ from itertools import combinations, pairwise
 
 from quorate.judge.invariants.fencing import LATE_S, in_history
 from quorate.judge.invariants.single_copy import is_primary
-from quorate.judge.measures.effects import intended
+from quorate.judge.measures.effects import intended_power_losses
 from quorate.judge.measures.snapshots import Streak, agents_see, placements, surveyed
 from quorate.judge.measures.spans import processes
 from quorate.judge.measures.states import views
@@ -69,7 +69,7 @@ def member_lost(record: Record) -> Iterator[Finding]:
         lines = (line for line in record.of(JournalLine) if line.at_s >= record.settled_s)
         hit |= {line.node for line in lines if line.who == "pacemakerd"}  # an orderly restart
     for node in record.opened.nodes:
-        if node in hit or intended(record, node) or losses_of_power(record, node):
+        if node in hit or intended_power_losses(record, node) or losses_of_power(record, node):
             continue
         for event in seen:
             member = event.view.members.get(node)
@@ -79,6 +79,7 @@ def member_lost(record: Record) -> Iterator[Finding]:
 
 
 def _on_two_nodes(streaks: Sequence[Streak]) -> Iterator[tuple[list[str], Stretch]]:
+    """Yield the nodes and the period of each two `streaks` that certainly overlap."""
     for first, second in combinations(streaks, 2):
         if second.seen_s[0] < min(first.certain_until_s, second.certain_until_s):
             period = Stretch(second.seen_s[0], min(first.seen_s[-1], second.seen_s[-1]))
@@ -86,18 +87,23 @@ def _on_two_nodes(streaks: Sequence[Streak]) -> Iterator[tuple[list[str], Stretc
 
 
 def _may_migrate(record: Record, guest: str, period: Stretch) -> bool:
+    """Return whether `guest` may have been in a live migration during `period`."""
     known = record.topology.guests[guest]
-    resources = (r for e in views(record) if period.has(e.at_s) for r in e.view.resources)
-    busy = [resource.busy for resource in resources if resource.name == known.resource]
+    busy = []
+    for event in views(record):
+        if period.has(event.at_s):
+            busy += [part.busy for part in event.view.resources if part.name == known.resource]
     return known.live and (not busy or any(busy))
 
 
 def _is_unfenced(record: Record, node: str, moment_s: float) -> bool:
+    """Return whether no fencing of `node` is on record, though a view is later than `moment_s`."""
     asked_later = any(event.at_s > moment_s + LATE_S for event in views(record))
     confirmed = any(target == node for _, target in confirmations(record))
     return asked_later and not confirmed and in_history(record, node, "success") <= 0
 
 
 def _is_on_secondary(guest: str, survey: NodeSurvey) -> bool:
+    """Return whether `survey` shows `guest` running beside a replica that is not primary."""
     status = survey.status
     return guest in status.guests and guest in status.replicas and not is_primary(guest, survey)

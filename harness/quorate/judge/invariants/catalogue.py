@@ -57,12 +57,15 @@ def every_write_is_there(record: Record) -> Iterator[Finding]:
     No old copy of a store may acknowledge a write either. If an objective allows a guest to lose
     some writes, a loss of up to that number is no breach.
     """
-    found = {store: losses(record, store) for store in stores_read(record)}
-    for store, what in found.items():
+    by_store = {store: losses(record, store) for store in stores_read(record)}
+    for store, of_store in by_store.items():
         guest = guest_of(store)
-        lost = sum(len(other.lost) for s, other in found.items() if guest_of(s) == guest)
-        allowed = min((o.most for o in record.of(LossObjective) if o.guest == guest), default=0)
-        breach = what.model_copy(update={"lost": ()}) if lost <= allowed else what
+        lost = sum(len(other.lost) for name, other in by_store.items() if guest_of(name) == guest)
+        allowed = min(
+            (objective.most for objective in record.of(LossObjective) if objective.guest == guest),
+            default=0,
+        )
+        breach = of_store.model_copy(update={"lost": ()}) if lost <= allowed else of_store
         if breach != Losses():
             yield safety.lost(store, losses=breach.model_dump(mode="json"))
 
@@ -208,7 +211,7 @@ def is_judged(record: Record, number: str) -> bool:
     return all(number in judged.numbers for judged in record.of(JudgedInvariants))
 
 
-def checked(record: Record) -> list[Invariant]:
+def checked_invariants(record: Record) -> list[Invariant]:
     """Return the invariants that apply, and whose observers the record's target could offer."""
     return [invariant for invariant in invariants_of(record) if record.offers(*invariant.needs)]
 

@@ -130,6 +130,7 @@ def changed_parts(begin: Configuration, end: Configuration) -> Iterator[tuple[st
 
 
 def _differences(begin: Mapping[str, str], end: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield each name that differs between `begin` and `end`, with "gone", "new" or "changed"."""
     for name in sorted({*begin, *end}):
         if name not in end:
             yield name, "gone"
@@ -220,6 +221,7 @@ def _roles(view: Pacemaker) -> dict[str, Counter[str]]:
 
 
 def _changed_roles(begin: Roles, end: Roles) -> Iterator[Finding]:
+    """Yield a finding for each resource whose roles differ between `begin` and `end`."""
     for name in sorted({*begin, *end}):
         if begin.get(name) != end.get(name):
             yield ending.roles(
@@ -228,6 +230,7 @@ def _changed_roles(begin: Roles, end: Roles) -> Iterator[Finding]:
 
 
 def _roles_as_stored(roles: Roles, name: str) -> ending.Roles:
+    """Return the counts of roles of the resource `name` as a plain mapping; None if absent."""
     return {**roles[name]} if name in roles else None
 
 

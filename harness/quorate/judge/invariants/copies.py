@@ -41,12 +41,14 @@ def doubtful_copies(record: Record) -> Iterator[Doubt]:
 
 
 def _last_comparison(record: Record, guest: str) -> CopiesCompared:
+    """Return the last comparison of the replicas that included `guest`."""
     return [comparison for comparison in record.of(CopiesCompared) if guest in comparison.differ][
         -1
     ]
 
 
 def _is_own_vm(record: Record, guest: str) -> bool:
+    """Return whether `guest` has a disk, and boots the user's own image."""
     return guest in record.topology.disks and bool(record.topology.guests[guest].image)
 
 

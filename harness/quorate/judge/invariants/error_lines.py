@@ -68,20 +68,22 @@ def error_lines(record: Record) -> Sequence[ErrorLine]:
 
 
 def _errors_in_journals(record: Record) -> Iterator[ErrorLine]:
+    """Yield each line of a journal that is an error by its priority or by its text."""
     lines = record.of(JournalLine)
     for number, line in enumerate(lines):
         if line.priority <= ERROR or _is_error(line.who, line.text):
             off_s = clock_uncertainty_s(record, life_of(line), "journals")
             full_text = " ".join([f"{line.who}: {line.text}", *_trace(lines, number)])
-            alarm = _alarm(line.who, line.text, line.priority)
+            alarm = _alarm_of(line.who, line.text, line.priority)
             yield ErrorLine(line.at_s, *life_of(line), line.who, line.text, full_text, off_s, alarm)
 
 
 def _errors_on_consoles(record: Record) -> Iterator[ErrorLine]:
+    """Yield each line of a console that shows an error of the kernel."""
     for shown in record.of(ConsoleLine):
         text = STAMP.sub("", shown.text)
         if CONSOLE.search(text):
-            full_text, alarm = f"kernel: {text}", _alarm("kernel", text)
+            full_text, alarm = f"kernel: {text}", _alarm_of("kernel", text)
             yield ErrorLine(shown.at_s, shown.machine, "", "kernel", text, full_text, alarm=alarm)
 
 
@@ -110,15 +112,17 @@ def _errors_of_storage(record: Record) -> Iterator[ErrorLine]:
 @lru_cache(maxsize=2**14)
 def _is_error(program: str, text: str) -> bool:
     """Return whether `text` is an error of `program`. Most lines repeat, so this is cached."""
-    return any(pattern.search(text) for pattern in _errors_of(program))
+    return any(pattern.search(text) for pattern in _error_patterns_of(program))
 
 
 @cache
-def _errors_of(program: str) -> list[re.Pattern[str]]:
+def _error_patterns_of(program: str) -> list[re.Pattern[str]]:
+    """Return the patterns of the texts that are errors when `program` logs them."""
     return [re.compile(text) for who, text in ERRORS if re.fullmatch(who, program)]
 
 
-def _alarm(program: str, text: str, priority: int = ERROR) -> Alarm | None:
+def _alarm_of(program: str, text: str, priority: int = ERROR) -> Alarm | None:
+    """Return the first kind of alarm that the line `text` of `program` raises, or None."""
     alarms = {
         alarm for alarm, who, sign in ALARMS if re.fullmatch(who, program) and re.search(sign, text)
     }

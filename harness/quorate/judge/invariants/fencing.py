@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import product
 
-from quorate.judge.measures.effects import intended
+from quorate.judge.measures.effects import intended_power_losses
 from quorate.judge.measures.handover import handed_over
 from quorate.judge.measures.spans import Span, parts_running, primary, surely_overlap
 from quorate.judge.measures.states import views
@@ -206,7 +206,7 @@ def _too_early(record: Record, guest: str, how: str, takeover: Span, held: Span)
 def _unintended_power_loss(record: Record, node: str) -> Iterator[Finding]:
     """Yield a loss of power of `node` that no fault intends."""
     losses_s = [loss.from_s for loss in losses_of_power(record, node)]
-    periods = intended(record, node)
+    periods = intended_power_losses(record, node)
     if (at_s := _first_unintended(losses_s, periods)) is not None:
         yield safety.lost_power(node, at_s, len(losses_s), len(periods))
 
@@ -235,12 +235,12 @@ def _unintended_fencings(record: Record, node: str) -> Iterator[Finding]:
         ]
         by_hand = [request_s(line) for line in lines if requester(line) == BY_HAND]
         for moments, periods in (
-            (by_hand, intended(record, node, by_hand=True)),
-            ([*map(request_s, lines)], intended(record, node)),
+            (by_hand, intended_power_losses(record, node, by_hand=True)),
+            ([*map(request_s, lines)], intended_power_losses(record, node)),
         ):
             if (at_s := _first_unintended(moments, periods)) is not None:
                 yield safety.fenced(node, at_s, len(moments), len(periods))
-    new, most = in_history(record, node, "success"), len(intended(record, node))
+    new, most = in_history(record, node, "success"), len(intended_power_losses(record, node))
     if new > most:
         yield safety.fenced(node, None, new, most)
 
@@ -250,7 +250,7 @@ def _unintended_attempt(record: Record, node: str) -> Iterator[Finding]:
     asked_s = (line.at_s for line, target in requests(record) if target == node)
     at_s = next((at_s for at_s in asked_s if at_s >= record.settled_s), None)
     tried = at_s is not None or in_history(record, node, "failed", "pending") > 0
-    if tried and not intended(record, node):
+    if tried and not intended_power_losses(record, node):
         yield safety.attempt(node, at_s)
 
 
@@ -273,7 +273,7 @@ def _power_loss_without_reason(record: Record, node: str) -> Iterator[Finding]:
         if not asked and not any(cut.has(at_s) for cut in cuts):
             yield safety.unasked(node, at_s).seen_by(journals)
         since_s = back_s
-    periods = intended(record, node, by_journals=True)
+    periods = intended_power_losses(record, node, by_journals=True)
     if (lost_s := _first_unintended([loss.from_s for loss in losses], periods)) is not None:
         yield safety.lost_power(node, lost_s, len(losses), len(periods)).seen_by(journals)
 

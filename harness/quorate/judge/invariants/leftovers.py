@@ -28,12 +28,13 @@ def nothing_left_behind(record: Record) -> Iterator[Finding]:
     begin, end = beginning_and_end(record)
     before = first.view if first and record.faults else Pacemaker()
     now = views[-1].view if views else Pacemaker()
-    yield from _constraints(_ids(end, now) - _ids(begin, before))
+    yield from _constraints(_cib_ids(end, now) - _cib_ids(begin, before))
     yield from lasting((event.at_s, [*_failures(before, event.view)]) for event in views)
     yield from _traces(record)
 
 
-def _ids(configurations: Mapping[str, Configuration], view: Pacemaker) -> set[str]:
+def _cib_ids(configurations: Mapping[str, Configuration], view: Pacemaker) -> set[str]:
+    """Return the ids of all elements in `configurations`, and of the bans in `view`."""
     return {*view.bans, *(name for event in configurations.values() for name in event.elements)}
 
 

@@ -35,23 +35,26 @@ WORST = (conduct.active_twice, conduct.split_brain, conduct.line_about_data, con
 
 def nothing_unexpected(record: Record) -> Iterator[Finding]:
     """I9: no journal and no console holds an alarm. Yields each text once, the worst first."""
-    found = failing_lines(record)
-    for same in found[:MOST_SHOWN]:
+    groups = failing_lines(record)
+    for same in groups[:MOST_SHOWN]:
         alarm = same[0].alarm
-        yield _finding(_rule(record, same[0]), same, alarm=alarm and alarm.value)
-    if rest_s := [line.at_s for same in found[MOST_SHOWN:] for line in same]:
-        yield conduct.more_lines("", (min(rest_s), max(rest_s)), len(found) - MOST_SHOWN)
+        yield _finding_for_lines(_rule_for_line(record, same[0]), same, alarm=alarm and alarm.value)
+    if rest_s := [line.at_s for same in groups[MOST_SHOWN:] for line in same]:
+        yield conduct.more_lines("", (min(rest_s), max(rest_s)), len(groups) - MOST_SHOWN)
 
 
 @once
 def failing_lines(record: Record) -> list[list[ErrorLine]]:
     """Return the lines that fail the test, those with the same text together, the worst first."""
     groups = [same for same in _unknown(record) if same[0].alarm or record.opened.fail_on_new_lines]
-    groups.sort(key=lambda same: (WORST.index(_rule(record, same[0])), same[0].alarm is None))
+    groups.sort(
+        key=lambda same: (WORST.index(_rule_for_line(record, same[0])), same[0].alarm is None)
+    )
     return groups
 
 
-def _rule(record: Record, line: ErrorLine) -> Rule[Finding, ...]:
+def _rule_for_line(record: Record, line: ErrorLine) -> Rule[Finding, ...]:
+    """Return the rule that the error `line` breaks, by its kind of alarm."""
     vms = {guest.resource for guest in record.topology.guests.values()}
     if line.alarm is Alarm.ACTIVE_TWICE and not vms.isdisjoint(line.text.split()):
         return conduct.active_twice
@@ -62,10 +65,10 @@ def _rule(record: Record, line: ErrorLine) -> Rule[Finding, ...]:
 
 def retried_promotions(record: Record) -> Iterator[Finding]:
     """Yield each timely retry as one finding, unless the test expects its lines."""
-    lines = [line for line, why in _with_reasons(record) if why == RETRIED]
+    lines = [line for line, why in _lines_with_reasons(record) if why == RETRIED]
     names = {disk.name: name for name, disk in record.topology.disks.items()}
     for retry in timely_retries(record):
-        if any(_belongs(line, retry) for line in lines):
+        if any(_is_part_of_retry(line, retry) for line in lines):
             first = retry.lines[0]
             period = first.at_s, max(first.at_s, retry.promoted_s)
             yield conduct.retried(names[retry.volume], period, node=first.node)
@@ -75,53 +78,62 @@ def new_lines(record: Record) -> Iterator[Finding]:
     """Yield each error that is neither known nor an alarm, each text once."""
     for same in _unknown(record):
         if same[0].alarm is None:
-            yield _finding(conduct.new_line, same, key=key_of(same[0].who, same[0].text)[:LONGEST])
+            yield _finding_for_lines(
+                conduct.new_line, same, key=key_of(same[0].who, same[0].text)[:LONGEST]
+            )
 
 
 def known_lines(record: Record) -> dict[str, int]:
     """Return the number of known lines by their reason."""
-    return dict(Counter(why for _, why in _with_reasons(record) if why is not None))
+    return dict(Counter(why for _, why in _lines_with_reasons(record) if why is not None))
 
 
 @once
-def _with_reasons(record: Record) -> list[tuple[ErrorLine, str | None]]:
+def _lines_with_reasons(record: Record) -> list[tuple[ErrorLine, str | None]]:
+    """Return each error line of `record` with why it is known, or with None."""
     return [(line, next(_reasons(record, line), None)) for line in error_lines(record)]
 
 
 def _unknown(record: Record) -> list[list[ErrorLine]]:
     """Return the lines without a reason, those with the same text together."""
     alike: dict[tuple[str, str | None, str], list[ErrorLine]] = {}
-    for line, why in _with_reasons(record):
+    for line, why in _lines_with_reasons(record):
         if why is None:
-            key = key_of(line.who, line.text), line.alarm, _rule(record, line).name
+            key = key_of(line.who, line.text), line.alarm, _rule_for_line(record, line).name
             alike.setdefault(key, []).append(line)
     return [*alike.values()]
 
 
 def _reasons(record: Record, line: ErrorLine) -> Iterator[str]:
     """Yield why the line is known: to every test, to this one or its faults, or from the boot."""
-    yield from (one.why for one in EXPECTED if covers(one, record, line))
-    yield from (one.why for one in record.of(ExpectedError) if _declares(one, record, line))
+    yield from (expected.why for expected in EXPECTED if covers(expected, record, line))
+    yield from (
+        expected.why for expected in record.of(ExpectedError) if _declares(expected, record, line)
+    )
     if is_made_good(record, line):
         yield NEXT_LEVEL
     if _as_at_first_boot(record, line):
         yield AS_AT_FIRST
-    if any(_belongs(line, retry) for retry in timely_retries(record)):
+    if any(_is_part_of_retry(line, retry) for retry in timely_retries(record)):
         yield RETRIED
 
 
-def _belongs(line: ErrorLine, retry: Retry) -> bool:
-    return (line.at_s, line.machine, line.text) in ((e.at_s, e.node, e.text) for e in retry.lines)
+def _is_part_of_retry(line: ErrorLine, retry: Retry) -> bool:
+    """Return whether `line` is one of the lines of the promotion's `retry`."""
+    return (line.at_s, line.machine, line.text) in (
+        (logged.at_s, logged.node, logged.text) for logged in retry.lines
+    )
 
 
 def _declares(expected: ExpectedError, record: Record, line: ErrorLine) -> bool:
+    """Return whether `expected` covers `line`, by its text, node, alarm and time."""
     return (
         expected.at_s <= line.at_s + line.uncertainty_s
         and (expected.machines is None or line.machine in expected.machines)
         and (expected.alarms is None or line.alarm in (None, *expected.alarms))
         and bool(expected.pattern or line.alarm or expected.alarms is None)
         and re.search(expected.pattern, line.full_text) is not None
-        and _rule(record, line) is not conduct.active_twice
+        and _rule_for_line(record, line) is not conduct.active_twice
         and not is_over(record, line, expected.fault)
         and (not expected.during_faults or in_fault(record, line))
     )
@@ -132,12 +144,13 @@ def _as_at_first_boot(record: Record, line: ErrorLine) -> bool:
     if line.alarm and not line.text.startswith("WARNING: CPU:"):
         before = any(e.node == line.machine and line.text in e.errors for e in record.of(FirstBoot))
         return before and bool(PROBED.search(line.text)) and at_boot(record, line)
-    same = key_of(line.who, line.text) in _of_first_boots(record)
+    same = key_of(line.who, line.text) in _errors_of_first_boots(record)
     return same and (at_boot(record, line) or (not line.alarm and at_guest_start(record, line)))
 
 
 @once
-def _of_first_boots(record: Record) -> set[str]:
+def _errors_of_first_boots(record: Record) -> set[str]:
+    """Return the keys of the kernel's errors that the nodes had logged before the test."""
     return {key_of("kernel", text) for boot in record.of(FirstBoot) for text in boot.errors}
 
 
@@ -147,16 +160,20 @@ def covers(expected: Expected, record: Record, line: ErrorLine) -> bool:
         return False
     if expected.beside and not _logged_beside(record, line, expected.beside):
         return False
-    return not expected.within or any(PERIODS[one](record, line) for one in expected.within)
+    return not expected.within or any(PERIODS[period](record, line) for period in expected.within)
 
 
 def _logged_beside(record: Record, line: ErrorLine, pattern: str) -> bool:
-    own = (other for other in record.of(JournalLine) if other.node == line.machine)
-    near = (other for other in own if abs(other.at_s - line.at_s) <= BESIDE_S)
+    """Return whether the node of `line` logged `pattern` within `BESIDE_S` of that line."""
+    of_node = (other for other in record.of(JournalLine) if other.node == line.machine)
+    near = (other for other in of_node if abs(other.at_s - line.at_s) <= BESIDE_S)
     return any(re.search(pattern, f"{other.who}: {other.text}") for other in near)
 
 
-def _finding(rule: Rule[Finding, ...], same: Sequence[ErrorLine], **facts: str | None) -> Finding:
+def _finding_for_lines(
+    rule: Rule[Finding, ...], same: Sequence[ErrorLine], **facts: str | None
+) -> Finding:
+    """Return one finding of `rule` for the lines in `same`, which have the same text."""
     text, longest = same[0].text.strip(), LONGEST - len(f"{same[0].who}: ")
     moments = [line.at_s for line in same]
     shown = text if len(text) <= longest else f"{text[:longest]}…"

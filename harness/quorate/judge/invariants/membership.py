@@ -130,6 +130,7 @@ def _possible_departures(record: Record, line: JournalLine) -> list[Departure]:
 
 
 def _is_in_test(record: Record, line: JournalLine) -> bool:
+    """Return whether `line` was logged between the settled cluster and the observation's end."""
     return record.settled_s <= line.at_s <= record.observed_until_s
 
 

@@ -27,12 +27,12 @@ RESET_S = 10.0
 
 
 def in_place(record: Record, line: ErrorLine) -> bool:
-    """From the first fault to the last lift."""
+    """Return whether `line` was logged between the first fault and the last lift."""
     return _since_fault(record, line, lasting_s=0.0)
 
 
 def in_fault(record: Record, line: ErrorLine) -> bool:
-    """From the first fault until 120 s after the last lift."""
+    """Return whether `line` was logged between the first fault and 120 s after the last lift."""
     return _since_fault(record, line, lasting_s=AFTER_LIFT_S)
 
 
@@ -44,7 +44,7 @@ def is_over(record: Record, line: ErrorLine, fault: str) -> bool:
 
 
 def at_boot(record: Record, line: ErrorLine) -> bool:
-    """Within 60 s of a boot that began in this test."""
+    """Return whether `line` was logged within 60 s of a boot that began in this test."""
     life = Life(line.machine, line.boot)
     first_s = first_signs(record).get(life)
     if first_s is None or not booted_in_test(record, life):
@@ -53,7 +53,7 @@ def at_boot(record: Record, line: ErrorLine) -> bool:
 
 
 def at_pacemaker_start(record: Record, line: ErrorLine) -> bool:
-    """Within 60 s after Pacemaker's controller has started on that node."""
+    """Return whether `line` came within 60 s after Pacemaker's controller started on its node."""
     starts_s = (
         start.at_s
         for start in controller_starts(record)
@@ -63,7 +63,7 @@ def at_pacemaker_start(record: Record, line: ErrorLine) -> bool:
 
 
 def at_guest_start(record: Record, line: ErrorLine) -> bool:
-    """Within 60 s of the start of a guest's process on that node, or of a reboot in place."""
+    """Return whether `line` came within 60 s of a guest's start or reboot on its node."""
     samples = (sample for sample in record.of(NodeSample) if sample.node == line.machine)
     changes = (change for change in record.of(DomainChange) if change.node == line.machine)
     starts = {process.began_s for sample in samples for process in sample.runs}
@@ -73,7 +73,7 @@ def at_guest_start(record: Record, line: ErrorLine) -> bool:
 
 
 def at_guest_stop(record: Record, line: ErrorLine) -> bool:
-    """Within 5 s after libvirt reported on that node that a guest has stopped."""
+    """Return whether `line` came within 5 s after libvirt reported a guest's stop on its node."""
     latest_s = line.at_s + line.uncertainty_s
     if not record.offers(AGENT):  # nobody hears libvirt, but Pacemaker reports the stop afterwards
         done_s = (stop.at_s for stop, _, done in stops(record, line.machine) if done)
@@ -87,7 +87,7 @@ def at_guest_stop(record: Record, line: ErrorLine) -> bool:
 
 
 def after_change(record: Record, line: ErrorLine) -> bool:
-    """Within 60 s after a change of any node's power or of the membership.
+    """Return whether `line` came within 60 s after a change of any power or of the membership.
 
     Never before the change: a token lost without a reason changes the membership too, and that
     change must not excuse the loss.
@@ -98,14 +98,17 @@ def after_change(record: Record, line: ErrorLine) -> bool:
 
 
 def before_reset(record: Record, line: ErrorLine) -> bool:
-    """Just before the line's own node lost its power, or was reset."""
+    """Return whether `line` came just before its own node lost its power, or was reset."""
     latest_s = line.at_s + line.uncertainty_s + RESET_S + record.topology.fencing.watchdog_s
     losses = losses_of_power(record, line.machine)
     return any(s.from_s <= latest_s and line.at_s - line.uncertainty_s <= s.until_s for s in losses)
 
 
 def _since_fault(record: Record, line: ErrorLine, *, lasting_s: float) -> bool:
-    """From the first fault until `lasting_s` after the last lift, or to the end without a lift."""
+    """Return whether `line` was logged while the faults could have effects.
+
+    That is from the first fault until `lasting_s` after the last lift, or to the end without one.
+    """
     faults, off_s = record.faults, line.uncertainty_s
     if not faults or line.at_s + off_s < faults[0].at_s:
         return False

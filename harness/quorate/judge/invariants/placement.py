@@ -231,5 +231,8 @@ def _consecutive(record: Record) -> Iterator[tuple[NodeSample, NodeSample]]:
 
 
 def _without_primary(sample: NodeSample) -> frozenset[str]:
-    """Only VMs count: the address of a service need not wait for the promotion."""
+    """Return the VMs that run in `sample` although their replica is not primary.
+
+    Only VMs count: the address of a service need not wait for the promotion.
+    """
     return frozenset(process.guest for process in sample.runs) - set(sample.primary)

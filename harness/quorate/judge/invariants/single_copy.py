@@ -104,13 +104,13 @@ def dual_primary(topology: Topology) -> list[str]:
 def never_two_writers(record: Record) -> Iterator[Finding]:
     """I2: of two primaries that have lost each other, at most one accepts writes."""
     for guest in dual_primary(record.topology):
-        spans = [
-            replace(piece, first_s=max(piece.first_s, from_s), last_s=min(piece.last_s, until_s))
-            for span in primary(record, guest)
-            for piece in awake(record, span)
-            for from_s, until_s in _unguarded_periods(record, guest, span.life)
-            if from_s < piece.last_s and piece.first_s < until_s
-        ]
+        spans = []
+        for span in primary(record, guest):
+            for piece in awake(record, span):
+                for from_s, until_s in _unguarded_periods(record, guest, span.life):
+                    if from_s < piece.last_s and piece.first_s < until_s:
+                        first_s, last_s = max(piece.first_s, from_s), min(piece.last_s, until_s)
+                        spans.append(replace(piece, first_s=first_s, last_s=last_s))
         yield from _on_two_nodes(safety.primaries_apart, guest, spans)
 
 

@@ -24,9 +24,10 @@ def at_stake(record: Record) -> dict[str, AtStake]:
     if not record.faults:
         return {}
     fault = next((fault for fault in record.faults if fault.may_be_fenced), record.faults[0])
-    return {store: _before(record, store, fault.at_s) for store in record.opened.stores}
+    return {store: _at_stake_before(record, store, fault.at_s) for store in record.opened.stores}
 
 
-def _before(record: Record, store: str, fault_s: float) -> AtStake:
+def _at_stake_before(record: Record, store: str, fault_s: float) -> AtStake:
+    """Return how many writes `store` had acknowledged by `fault_s`, and the last one's age."""
     ages_s = [round(fault_s - at_s, 3) for at_s, _ in acknowledgements(record, store, fault_s)]
     return AtStake(acknowledged=len(ages_s), last_age_s=min(ages_s, default=None))

@@ -39,7 +39,7 @@ def at_risk(record: Record, fault: FaultInjecting) -> Stretch:
     return whole if effects_of(record, fault).lingers or any(map(short.has, signs_s)) else short
 
 
-def intended(
+def intended_power_losses(
     record: Record, node: str, *, by_hand: bool = False, by_journals: bool = False
 ) -> list[Stretch]:
     """Return the periods in which the node may lose its power: once in each.
@@ -57,7 +57,9 @@ def intended(
     ]
     for allowed in (event for event in record.of(FencingAllowed) if event.node == node):
         limited = allowed.when and by_journals
-        periods.append(_occasion(record, allowed) if limited else Stretch(allowed.at_s, inf))
+        periods.append(
+            _period_of_allowance(record, allowed) if limited else Stretch(allowed.at_s, inf)
+        )
     return sorted(periods)
 
 
@@ -76,7 +78,8 @@ def _lost(record: Record, fault: FaultInjecting) -> list[str]:
     return [*dict.fromkeys(node for at_s, node in sorted(losses) if period.has(at_s))]
 
 
-def _occasion(record: Record, allowed: FencingAllowed) -> Stretch:
+def _period_of_allowance(record: Record, allowed: FencingAllowed) -> Stretch:
+    """Return the period in which the fencing `allowed` may happen, by its condition `when`."""
     if allowed.when == "a stop fails":
         begun: dict[str, float] = {}
         fenced_s = next((loss.from_s for loss in losses_of_power(record, allowed.node)), inf)
@@ -88,7 +91,11 @@ def _occasion(record: Record, allowed: FencingAllowed) -> Stretch:
     for at_s in (line.at_s for line, has in changes if has):
         lost = {line.node for line, has in changes if not has and line.at_s < at_s}
         nodes = {*record.opened.nodes}
-        dark = {n for n in nodes if any(s.from_s < at_s for s in losses_of_power(record, n))}
+        dark = {
+            node
+            for node in nodes
+            if any(cut.from_s < at_s for cut in losses_of_power(record, node))
+        }
         if lost | dark == nodes:  # after a blackout, Pacemaker first starts and elects a DC
             return Stretch(at_s - 1, at_s + LASTING_S * (2 if dark == nodes else 1))
     return NEVER

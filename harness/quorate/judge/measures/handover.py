@@ -1,6 +1,6 @@
 """Whether a node gave a guest up in order, so that the takeover needed no fencing."""
 
-from quorate.judge.measures.migration import arrived, old_host
+from quorate.judge.measures.migration import arrived_by_migration, old_host
 from quorate.judge.measures.spans import Span, waiting
 from quorate.record.boots import lives
 from quorate.record.journal_lines import stops
@@ -20,7 +20,7 @@ def _was_migrated(record: Record, guest: str, takeover: Span, held: Span) -> boo
         (span.life, span.first_s) == (held.life, held.last_s) for span in waiting(record, guest)
     )
     in_order = held.last_s <= takeover.first_s + held.uncertainty_s + takeover.uncertainty_s
-    return paused and in_order and arrived(record, guest, takeover.first_s)
+    return paused and in_order and arrived_by_migration(record, guest, takeover.first_s)
 
 
 def _was_stopped(record: Record, guest: str, takeover: Span, held: Span) -> bool:

@@ -39,7 +39,7 @@ def executing(record: Record, guest: str, life: Life, process: Stretch) -> Stret
     return Stretch(from_s, next((at_s for at_s in paused_s if at_s >= last_s), until_s))
 
 
-def arrived(record: Record, guest: str, moment_s: float | None) -> bool:
+def arrived_by_migration(record: Record, guest: str, moment_s: float | None) -> bool:
     """Return whether a live migration resumed the guest at exactly that moment."""
     wanted = guest, ARRIVED, moment_s
     return any(

@@ -174,6 +174,7 @@ def _outages(ordered: Sequence[Sample], slowest: timedelta) -> Iterator[Outage]:
 
 
 def _any_within(moments: Sequence[float], began_s: float, ended_s: float) -> bool:
+    """Return whether one of the sorted `moments` lies from `began_s` to before `ended_s`."""
     first = bisect_left(moments, began_s)
     return first < len(moments) and moments[first] < ended_s
 

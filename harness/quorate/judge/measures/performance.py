@@ -75,14 +75,15 @@ def performance(record: Record) -> Iterator[Performance]:
             yield Performance(
                 fault=fault.fault,
                 length_s=round(end_s - begin_s, 1),
-                reads=_reads(record, begin_s, end_s),
-                writes=_writes(record, begin_s, end_s),
+                reads=_read_latencies(record, begin_s, end_s),
+                writes=_write_latencies(record, begin_s, end_s),
                 nodes=loads(record, begin_s, end_s),
                 gave=(*_outages(record, *period), *_reactions(record, *period)),
             )
 
 
-def _reads(record: Record, begin_s: float, end_s: float) -> dict[str, Latency]:
+def _read_latencies(record: Record, begin_s: float, end_s: float) -> dict[str, Latency]:
+    """Return by guest the latency of the answered reads that were sent in that period."""
     return _latencies(
         (sample.guest, sample.answered_s - sample.at_s)
         for sample in record.of(Read)
@@ -90,7 +91,8 @@ def _reads(record: Record, begin_s: float, end_s: float) -> dict[str, Latency]:
     )
 
 
-def _writes(record: Record, begin_s: float, end_s: float) -> dict[str, Latency]:
+def _write_latencies(record: Record, begin_s: float, end_s: float) -> dict[str, Latency]:
+    """Return by guest the latency of the acknowledged writes that were sent in that period."""
     return _latencies(
         (guest_of(write.store), write.acknowledged_s - write.at_s)
         for write in record.of(Write)
@@ -99,6 +101,7 @@ def _writes(record: Record, begin_s: float, end_s: float) -> dict[str, Latency]:
 
 
 def _latencies(times_s: Iterable[tuple[str, float]]) -> dict[str, Latency]:
+    """Return by guest the median and the longest of `times_s`, in milliseconds."""
     found_ms: dict[str, list[float]] = {}
     for guest, took_s in times_s:
         found_ms.setdefault(guest, []).append(1000 * took_s)
@@ -117,14 +120,18 @@ def loads(record: Record, begin_s: float, end_s: float) -> dict[str, Load]:
     for event in record.of(NodeLoad):
         if begin_s <= event.at_s <= end_s:
             boots.setdefault((event.node, event.boot), []).append(event)
-    return {node: _load(seen) for (node, _), seen in sorted(boots.items()) if _lasts(seen)}
+    return {
+        node: _load_over(seen) for (node, _), seen in sorted(boots.items()) if _spans_time(seen)
+    }
 
 
-def _lasts(seen: Sequence[NodeLoad]) -> bool:
+def _spans_time(seen: Sequence[NodeLoad]) -> bool:
+    """Return whether time has passed between the first and the last sample in `seen`."""
     return seen[-1].at_s > seen[0].at_s
 
 
-def _load(seen: Sequence[NodeLoad]) -> Load:
+def _load_over(seen: Sequence[NodeLoad]) -> Load:
+    """Return a node's least free memory and its shares of waiting, over the samples `seen`."""
     first, last = seen[0], seen[-1]
 
     def share(before_s: float, after_s: float) -> float:

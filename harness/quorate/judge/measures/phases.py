@@ -118,6 +118,7 @@ def _is_superseded(
 
 
 def _is_harmless(fault: FaultInjecting) -> bool:
+    """Return whether `fault` can neither disturb a guest nor get a node fenced."""
     return not (fault.disturbs_guests or fault.may_be_fenced)
 
 
@@ -202,8 +203,10 @@ def _host(record: Record, guest: str, moment_s: float) -> str | None:
 
 
 def _exact_moment(what: str, at_s: float) -> Moment:
+    """Return the moment `what`, which is known to be at `at_s`."""
     return Moment(what, at_s, at_s, at_s)
 
 
 def _uncertain_moment(what: str, since_s: float, seen_s: float, uncertainty_s: float) -> Moment:
+    """Return the moment `what`, which lies between `since_s` and `seen_s` by an unsure clock."""
     return Moment(what, since_s - uncertainty_s, seen_s, seen_s + uncertainty_s)

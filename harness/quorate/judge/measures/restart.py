@@ -48,12 +48,12 @@ def _operations_of(record: Record, guest: str) -> Iterator[Stretch]:
 
     A record does not tell which parts a service has, so all but VMs, storage and fencing count.
     """
-    own, known = record.topology.guests[guest], record.topology.resources
+    planned, known = record.topology.guests[guest], record.topology.resources
     for resource, action, first, last in operations(record):
-        if own.kind == "vm":
-            counts = (resource, action) == (own.resource, "stop")
+        if planned.kind == "vm":
+            counts = (resource, action) == (planned.resource, "stop")
         else:
-            is_part = resource == own.resource or (
+            is_part = resource == planned.resource or (
                 resource in known and known[resource].kind == "other"
             )
             counts = is_part and action in ("start", "stop", "promote", "demote")

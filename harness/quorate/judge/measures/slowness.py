@@ -32,7 +32,7 @@ def slowness(record: Record, since_s: float | None = None, until_s: float | None
     end_s = recovered_s if until_s is None else until_s
     loads = [load for load in record.of(HostLoad) if begin_s <= load.at_s <= end_s]
     taken = fmean(map(_taken, loads)) if loads else 0.0
-    return max(1.0, needed(record, begin_s, end_s) / (1 - min(0.9, taken)))
+    return max(1.0, needed_cpu_share(record, begin_s, end_s) / (1 - min(0.9, taken)))
 
 
 def _taken(load: HostLoad) -> float:
@@ -47,7 +47,7 @@ def _taken(load: HostLoad) -> float:
     return load.strangers + load.stolen + min(load.neighbours, waited)
 
 
-def needed(record: Record, begin_s: float, end_s: float) -> float:
+def needed_cpu_share(record: Record, begin_s: float, end_s: float) -> float:
     """Return the processor time that a lab needs, as a share of what it needs for the limits.
 
     It is below 1 on a quick machine and in a lab whose clocks run slower, and 1 if nothing was

@@ -23,7 +23,10 @@ class Streak(NamedTuple):
 
     @property
     def certain_until_s(self) -> float:
-        """The last one may have been taken at any time since the answer before it."""
+        """The time until which the fact certainly held.
+
+        The last snapshot may have been taken at any time since the answer before it.
+        """
         return self.seen_s[-2:][0]
 
 

@@ -101,6 +101,7 @@ def parts_running(record: Record, guest: str) -> dict[str, list[Span]]:
 
 
 def _signs_of(record: Record, guest: str) -> tuple[str, ...]:
+    """Return the signs by which an agent sees `guest` on a node; none for an unknown name."""
     guests = record.topology.guests
     return guests[guest].signs if guest in guests else ()
 
@@ -164,7 +165,7 @@ def _spans_by_process(record: Record, guest: str) -> list[list[Span]]:
 def processes(record: Record, guest: str) -> list[GuestProcess]:
     """Return all processes of a guest, in the order of their starts."""
     if not agents_see(record, guest):
-        return [_by_snapshots(record, streak) for streak in placements(record, guest)]
+        return [_process_of_streak(record, streak) for streak in placements(record, guest)]
     spans: dict[tuple[Life, str], list[Span]] = {}
     for span in running(record, guest):
         spans.setdefault((span.life, span.what), []).append(span)
@@ -225,7 +226,8 @@ def awake(record: Record, span: Span) -> list[Span]:
     return [*pieces, *rest] or [span]
 
 
-def _by_snapshots(record: Record, streak: Streak) -> GuestProcess:
+def _process_of_streak(record: Record, streak: Streak) -> GuestProcess:
+    """Return the guest's process that a `streak` of snapshots shows, where no agent saw it."""
     span = Span(streak.life, streak.seen_s[0], streak.certain_until_s, 0.0)
     ends_s = streak.gone_s, power_loss_s(record, span.node, span.first_s)
     return GuestProcess(

@@ -66,7 +66,9 @@ def losses(record: Record, store: str) -> Losses:
     entries = tuple(_without_unfinished(whole, _entries_in_power_cuts(record, store)))
     terms = terms_of(record, store)
     if not terms.keeps_order:  # entries of earlier trials may be anywhere
-        entries = tuple(sorted(entries, key=lambda text: not _is_earlier(record, store, text)))
+        entries = tuple(
+            sorted(entries, key=lambda text: not _is_of_earlier_trial(record, store, text))
+        )
     before = _count_earlier_entries(record, store, entries)
     if terms.may_duplicate:  # only the first copy of an entry has a place in the order
         entries = (*entries[:before], *dict.fromkeys(entries[before:]))
@@ -233,12 +235,13 @@ def _count_earlier_entries(record: Record, store: str, entries: Sequence[str]) -
     Without a checkpoint, a store keeps them. A record that does not state how its test began
     shows that, if a store reported more entries than this trial had sent.
     """
-    is_earlier = partial(_is_earlier, record, store)
+    is_earlier = partial(_is_of_earlier_trial, record, store)
     used = any((write.held or 0) > write.number for write in record.of(Write))
     return len([*takewhile(is_earlier, entries)]) if used or not record.opened.restored else 0
 
 
-def _is_earlier(record: Record, store: str, text: str) -> bool:
+def _is_of_earlier_trial(record: Record, store: str, text: str) -> bool:
+    """Return whether `text` is a whole entry that another trial wrote to `store`."""
     trial = text.partition(" ")[0]
     return trial != record.opened.run and _number(trial, store, text) is not None
 

@@ -3,7 +3,7 @@
 import pytest
 from quorate.judge import limits, objectives
 from quorate.judge.doubts.evidence import restarts_unseen
-from quorate.judge.explanation import explained
+from quorate.judge.explanation import is_explained
 from quorate.judge.verdict import judge
 from quorate.plan.elements import Guest
 from quorate.plan.load import load
@@ -99,7 +99,7 @@ def test_a_limit_that_the_user_has_written_stays_whole(real, tmp_path):
 def test_without_journals_a_slow_stop_cannot_be_told_from_a_slow_cluster(real, idle_s, is_open):
     record = requiring(existing(moved(idle_s=idle_s), JOURNALS.name), move_of(real()))
     doubts = [*restarts_unseen(record)]
-    assert {explained(record, one, doubts) for one in objectives.missed(record)} == {is_open}
+    assert {is_explained(record, one, doubts) for one in objectives.missed(record)} == {is_open}
 
 
 @pytest.mark.parametrize(

@@ -4,7 +4,7 @@ from math import inf
 
 import pytest
 from quorate.faults.fault import as_json
-from quorate.judge.measures.effects import active, intended
+from quorate.judge.measures.effects import active, intended_power_losses
 from quorate.record.effects import effects_of
 from quorate.record.events import FencingAllowed
 
@@ -35,7 +35,10 @@ def test_effects_begin_until_a_minute_after_the_lift(moment_s, expected):
     ],
 )
 def test_a_fault_of_the_network_can_cost_a_node_its_power_if_it_costs_the_token(form, times):
-    assert len(intended(record(FAULT.model_copy(update={"form": form})), "alpha")) == times
+    assert (
+        len(intended_power_losses(record(FAULT.model_copy(update={"form": form})), "alpha"))
+        == times
+    )
 
 
 @pytest.mark.parametrize(
@@ -44,7 +47,7 @@ def test_a_fault_of_the_network_can_cost_a_node_its_power_if_it_costs_the_token(
 def test_only_a_person_fences_by_hand(form, times):
     """Records of the first release do not name the kind of a fault."""
     begun = record(FAULT.model_copy(update={"form": form}))
-    assert len(intended(begun, "alpha", by_hand=True)) == times
+    assert len(intended_power_losses(begun, "alpha", by_hand=True)) == times
 
 
 @pytest.mark.parametrize("name", ALL)
@@ -68,7 +71,7 @@ def test_a_stop_that_hangs_allows_a_fencing_whether_or_not_one_follows(events, f
     allows = FencingAllowed(at_s=1, node="bravo", why="so", when="a stop fails")
     text = " notice: Requesting local execution of stop operation for web on bravo"
     hung = record(allows, line(20, "bravo", "pacemaker-controld", text), events)
-    assert intended(hung, "bravo", by_journals=True) == [(from_s, inf)]
+    assert intended_power_losses(hung, "bravo", by_journals=True) == [(from_s, inf)]
 
 
 @pytest.mark.parametrize(
@@ -80,11 +83,11 @@ def test_a_split_may_cost_only_the_node_that_is_lost_first(victims, may_be_lost)
     sides = ("alpha", "bravo")
     split = fault(10, *victims).model_copy(update={"may_be_fenced": sides})
     both_lost = record(split, power(15, "alpha"), power(18, "bravo"))
-    assert [node for node in sides if intended(both_lost, node)] == may_be_lost
+    assert [node for node in sides if intended_power_losses(both_lost, node)] == may_be_lost
 
 
 def test_a_fencing_that_the_test_allows_needs_its_occasion_only_by_the_journals():
     allows = FencingAllowed(at_s=1, node="bravo", why="so", when="a stop fails")
-    assert intended(record(allows), "bravo") == [(1, inf)]
+    assert intended_power_losses(record(allows), "bravo") == [(1, inf)]
     always = FencingAllowed(at_s=1, node="bravo", why="so")
-    assert intended(record(always), "bravo", by_journals=True) == [(1, inf)]
+    assert intended_power_losses(record(always), "bravo", by_journals=True) == [(1, inf)]

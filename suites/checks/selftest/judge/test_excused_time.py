@@ -1,7 +1,7 @@
 """Which missed limit proves nothing, because of a slow machine or a fault that was not there."""
 
 import pytest
-from quorate.judge.explanation import explained
+from quorate.judge.explanation import is_explained
 from quorate.judge.objectives import missed
 from quorate.record.finding import Doubt
 
@@ -28,7 +28,7 @@ def of_writes(longest_s):
 
 
 def excuses(record, *doubts):
-    return {(one.rule, one.subject): explained(record, one, doubts) for one in missed(record)}
+    return {(one.rule, one.subject): is_explained(record, one, doubts) for one in missed(record)}
 
 
 @pytest.mark.parametrize(

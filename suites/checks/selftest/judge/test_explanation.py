@@ -1,7 +1,7 @@
 """Which doubt explains which broken promise: by its kind, its time and its witnesses."""
 
 import pytest
-from quorate.judge.explanation import explained
+from quorate.judge.explanation import is_explained
 from quorate.record.finding import Doubt, Finding
 from quorate.record.status import Pacemaker
 
@@ -50,14 +50,14 @@ def load(from_s=10, until_s=15):
     ],
 )
 def test_missing_evidence_explains_what_no_other_witness_saw(finding, doubts, expected):
-    assert explained(record(), finding, doubts) is expected
+    assert is_explained(record(), finding, doubts) is expected
 
 
 @pytest.mark.parametrize("rule", ["unseen.step", "unseen.disagreement"])
 @pytest.mark.parametrize(("value", "expected"), [(None, True), (2.0, True), (2.1, False)])
 def test_a_wrong_clock_explains_no_overlap_that_is_longer_than_its_error(rule, value, expected):
     wrong = Doubt(rule=rule, value=2.0, blinds=(CLOCKS[0],))
-    assert explained(record(), seen_by(CLOCKS, value=value), [wrong]) is expected
+    assert is_explained(record(), seen_by(CLOCKS, value=value), [wrong]) is expected
 
 
 @pytest.mark.parametrize(
@@ -81,7 +81,7 @@ def test_a_wrong_clock_explains_no_overlap_that_is_longer_than_its_error(rule, v
 def test_a_disturbance_explains_what_began_with_it_and_ended_soon_after_it(
     finding, doubt, expected
 ):
-    assert explained(record(), finding, [doubt]) is expected
+    assert is_explained(record(), finding, [doubt]) is expected
 
 
 @pytest.mark.parametrize(
@@ -95,8 +95,8 @@ def test_a_disturbance_explains_what_began_with_it_and_ended_soon_after_it(
     ],
 )
 def test_a_fault_that_was_not_there_explains_what_the_test_expected_of_it(rule, none, unproved):
-    assert explained(record(), found(rule), [Doubt(rule="fault.none")]) is none
-    assert explained(record(), found(rule), [Doubt(rule="fault.unproved")]) is unproved
+    assert is_explained(record(), found(rule), [Doubt(rule="fault.none")]) is none
+    assert is_explained(record(), found(rule), [Doubt(rule="fault.unproved")]) is unproved
 
 
 @pytest.mark.parametrize(
@@ -115,14 +115,14 @@ def test_a_failure_of_the_lab_explains_what_began_after_its_last_sign_of_life(
 ):
     loads = [host_load(at_s) for at_s in (last_s - 1, last_s, 101)]
     failed = Doubt(rule="lab", from_s=100)
-    assert explained(record(loads), finding, [failed]) is expected
+    assert is_explained(record(loads), finding, [failed]) is expected
 
 
 @pytest.mark.parametrize(("until_s", "excused"), [(139.0, True), (140.0, False)])
 def test_load_delays_the_stop_without_quorum_by_no_more_than_it_lasts(until_s, excused):
     stayed = Finding(rule="I4.stayed", from_s=100.0, until_s=until_s, limit=30.0)
     busy = Doubt(rule="load.strangers", from_s=120.0, until_s=129.0)
-    assert explained(record(), stayed, [busy]) is excused
+    assert is_explained(record(), stayed, [busy]) is excused
 
 
 @pytest.mark.parametrize(
@@ -136,21 +136,21 @@ def test_load_delays_the_stop_without_quorum_by_no_more_than_it_lasts(until_s, e
 )
 def test_load_explains_a_failback_only_by_a_failure_that_it_may_have_caused(event, excused):
     back = Finding(rule="I12", from_s=12, until_s=12, facts={"node": "alpha", "from": "bravo"})
-    assert explained(record(event), back, [load()]) is excused
+    assert is_explained(record(event), back, [load()]) is excused
 
 
 @pytest.mark.parametrize(
     ("lost_s", "until_s", "excused"), [(20, 75, True), (20, 76, False), (40, 75, False)]
 )
 def test_the_time_of_a_failover_is_granted_if_the_load_caused_one(lost_s, until_s, excused):
-    assert explained(record(power(lost_s, "bravo")), found(until_s=until_s), [load()]) is excused
+    assert is_explained(record(power(lost_s, "bravo")), found(until_s=until_s), [load()]) is excused
 
 
 @pytest.mark.parametrize(
     ("first_s", "last_s", "excused"), [(11, 30, True), (5, 12, False), (11, 50, False)]
 )
 def test_load_explains_an_alarm_only_if_it_explains_each_repeat(first_s, last_s, excused):
-    assert explained(record(), found("I9.line", first_s, last_s), [load()]) is excused
+    assert is_explained(record(), found("I9.line", first_s, last_s), [load()]) is excused
 
 
 @pytest.mark.parametrize(
@@ -168,7 +168,7 @@ def test_load_explains_an_alarm_only_if_it_explains_each_repeat(first_s, last_s,
 )
 def test_load_explains_a_dead_end_only_if_it_can_have_barred_the_guest(reason, events, excused):
     waited = Finding(rule="expected", from_s=10, until_s=30, facts={"reason": reason})
-    assert explained(record(cut(5, "alpha"), events), waited, [load()]) is excused
+    assert is_explained(record(cut(5, "alpha"), events), waited, [load()]) is excused
 
 
 @pytest.mark.parametrize(
@@ -184,7 +184,7 @@ def test_a_slow_machine_stretches_a_limit_or_else_one_failover(rule, limit, leng
     half_slower = host_load(20, strangers=1 / 3)
     lasted = Finding(rule=rule, from_s=10, until_s=10 + length_s, limit=limit)
     slow = Doubt(rule="load.slow", from_s=10, until_s=40, value=1.5)
-    assert explained(record(half_slower), lasted, [slow]) is excused
+    assert is_explained(record(half_slower), lasted, [slow]) is excused
 
 
 @pytest.mark.parametrize(
@@ -202,7 +202,7 @@ def test_a_guest_that_hangs_in_the_emulator_explains_only_its_later_trouble(
 ):
     hang = Doubt(rule="emulator", subject="web", from_s=30)
     silent = Finding(rule="I11.reads", subject=subject, from_s=10, until_s=until_s)
-    assert explained(record(), silent, [hang]) is excused
+    assert is_explained(record(), silent, [hang]) is excused
 
 
 @pytest.mark.parametrize("rule", ["I3.early", "I3.unconfirmed"])
@@ -223,7 +223,7 @@ def test_a_takeover_needs_no_fencing_if_the_old_node_may_have_shut_down_unseen(
     rule, events, doubt, excused
 ):
     takeover = Finding(rule=rule, subject="web", from_s=30, facts={"lost": "alpha"})
-    assert explained(record(events, host_load(60)), takeover, [doubt]) is excused
+    assert is_explained(record(events, host_load(60)), takeover, [doubt]) is excused
 
 
 @pytest.mark.parametrize(
@@ -241,5 +241,5 @@ def test_a_takeover_needs_no_fencing_if_the_old_node_may_have_shut_down_unseen(
 )
 def test_a_clock_that_was_set_back_explains_what_rests_on_the_times_of_its_node(finding, excused):
     set_back = Doubt(rule="unseen.backwards", subject="alpha")
-    assert explained(record(), finding, [set_back]) is excused
-    assert not explained(record(), finding, [])
+    assert is_explained(record(), finding, [set_back]) is excused
+    assert not is_explained(record(), finding, [])

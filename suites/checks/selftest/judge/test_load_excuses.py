@@ -2,7 +2,7 @@
 
 import pytest
 from quorate.judge.doubts.evidence import writes_at_stake
-from quorate.judge.explanation import explained
+from quorate.judge.explanation import is_explained
 from quorate.judge.verdict import judge
 from quorate.record.events import Read
 from quorate.record.rules import conduct, disturbed
@@ -32,9 +32,9 @@ def test_no_load_removes_a_bridge(tmp_path):
 def test_a_slow_machine_stops_no_bystander_unless_something_timed_out(rule):
     stopped = rule("shop", at(40), node="bravo")
     slow = [disturbed.slow(when=(at(0), at(60)), value=1.9)]
-    assert not explained(honest(), stopped, slow)
+    assert not is_explained(honest(), stopped, slow)
     text = "error: Result of monitor operation for shop on bravo: Timed Out after 30s"
-    assert explained(logging(honest(), "bravo", 35, "pacemaker-controld", text), stopped, slow)
+    assert is_explained(logging(honest(), "bravo", 35, "pacemaker-controld", text), stopped, slow)
 
 
 @pytest.mark.parametrize(("after_s", "stores"), [(12, set()), (70, {"shop.file", "shop.redis"})])

@@ -2,7 +2,7 @@
 
 import pytest
 from quorate.judge.breaches import breach_of, needs_journals
-from quorate.judge.explanation import explained
+from quorate.judge.explanation import is_explained
 from quorate.judge.measures.defaults import keeps_floor, spared_s, stayed_slow, throttled_s
 from quorate.record.events import (
     FaultStep,
@@ -82,7 +82,7 @@ def test_it_explains_no_more_than_the_resync():
 @pytest.mark.parametrize("risks", [BOTH, ()], ids=["accepted", "not accepted"])
 def test_a_slow_machine_or_a_blind_journal_matters_only_if_it_is_accepted(risks):
     record = plus(resync(risks=risks), load(50, 1.5))
-    assert [explained(record, redundant(s), ()) for s in (70, 70.5)] == [bool(risks), False]
+    assert [is_explained(record, redundant(s), ()) for s in (70, 70.5)] == [bool(risks), False]
     assert needs_journals(record, redundant(60)) is bool(risks)
 
 
