@@ -67,7 +67,7 @@ class Screen:
     def show_last(self, lines: int) -> None:
         """Show the end of the output so far."""
         earlier = b"".join(port.news() for port in self._ports).splitlines(keepends=True)
-        _show(b"".join(earlier[-lines:]).replace(ASK_CURSOR, b"") if lines else b"")
+        _write_to_terminal(b"".join(earlier[-lines:]).replace(ASK_CURSOR, b"") if lines else b"")
 
     def refresh(self) -> None:
         """Show new output, and say where the guest runs if that has changed."""
@@ -77,7 +77,7 @@ class Screen:
                 nodes = " and ".join(port.node for port in hosts) or "no node"
                 print(f"[{self._guest} runs on {nodes}; Ctrl-] leaves]", file=sys.stderr)
             self._hosts, self._located_s = hosts, time.monotonic()
-        _show(b"".join(port.news() for port in self._ports))
+        _write_to_terminal(b"".join(port.news() for port in self._ports))
 
     def send(self, keys: bytes) -> None:
         """Type into the guest, if it runs on exactly one node."""
@@ -99,7 +99,8 @@ def _attach(screen: Screen, capsule: Capsule, answer_s: float) -> None:
                 inputs, end_s = [], time.monotonic() + answer_s
 
 
-def _show(output: bytes) -> None:
+def _write_to_terminal(output: bytes) -> None:
+    """Write the console's `output` to standard output at once, as it is."""
     sys.stdout.buffer.write(output)
     sys.stdout.buffer.flush()
 

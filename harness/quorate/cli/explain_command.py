@@ -47,6 +47,7 @@ def explain_incidents(
 
 
 def _parse_time_s(option: str, text: str | None, default_s: float) -> float:
+    """Return the time `text` of `option` in seconds since the epoch; `default_s` without one."""
     try:
         return datetime.fromisoformat(text).replace(tzinfo=UTC).timestamp() if text else default_s
     except ValueError:

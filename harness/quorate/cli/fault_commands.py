@@ -58,7 +58,7 @@ def inject(words: Words, lab: LabName = "default", lab_dir: LabDir = LAB_DIR) ->
     require_root()
     state = State(lab_dir, lab)
     fault = fault_of(words, load_plan(state))
-    with _attached(state) as target:
+    with _attached_lab(state) as target:
         require(target, fault.needs, fault.name)
         if isinstance(fault, ShellFault):
             fault.check_fit(target.plan)
@@ -89,7 +89,7 @@ def lift(
     if not is_clear:
         names = ", ".join(fault.name for fault in by_order.values()) or "none"
         raise InputError(f"name a fault in place, or write --all; in place: {names}")
-    with _attached(state) as target:
+    with _attached_lab(state) as target:
         errors = [_lift(target, order, fault) for order, fault in chosen.items()]
     if any(errors):
         raise LabError("; ".join(filter(None, errors)))
@@ -107,7 +107,7 @@ def _lift(target: Lab, order: Path, fault: Fault | OwnFault) -> str | None:
 
 
 @contextmanager
-def _attached(state: State) -> Iterator[Lab]:
+def _attached_lab(state: State) -> Iterator[Lab]:
     """Hold the lab for one command.
 
     Raises:

@@ -101,8 +101,10 @@ def _in_plain_words(message: str) -> str:
 
 
 def _fields(name: str) -> list[Field[Any]]:
+    """Return the fields that the user gives for the kind of fault `name`."""
     return [field for field in fields(KINDS[name]) if field.name != "kind"]
 
 
 def _parse_word(field: Field[Any], word: str) -> Any:
+    """Return `word` as the value of `field`: split at its commas if the field is a tuple."""
     return word.split(",") if get_origin(field.type) is tuple else word

@@ -166,6 +166,7 @@ def _docstring(function: str) -> str:
 
 @cache
 def _functions_by_name(module: str) -> dict[str, ast.FunctionDef]:
+    """Return the syntax tree of each function in `module` of cli/, without importing it."""
     tree = ast.parse(Path(__file__).with_name(f"{module}.py").read_bytes())
     return {node.name: node for node in tree.body if isinstance(node, ast.FunctionDef)}
 
@@ -177,12 +178,14 @@ def _in_plain_words(text: str) -> str:
 
 
 def _write_section(formatter: Any, title: str, rows: list[tuple[str, str]]) -> None:
+    """Write `rows` of names and texts below `title`, unless there are none."""
     if rows:
         with formatter.section(title):
             formatter.write_dl(rows)
 
 
 def _argument_name(argument: Any) -> str:
+    """Return how the usage shows `argument`: `NODE`, or `PATHS...` if it takes several."""
     name: str = (argument.metavar or argument.name).strip("[].").upper()
     return name if argument.nargs == 1 else f"{name}..."
 

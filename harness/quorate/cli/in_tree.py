@@ -52,6 +52,7 @@ def labs_with_tree(words: Sequence[str], *, is_light: bool) -> Path | None:
 
 
 def _options(words: Sequence[str]) -> Options:
+    """Return the options in `words` with those of the project; none if they have a mistake."""
     try:
         return with_project(words)
     except InputError:  # the command itself says what is wrong

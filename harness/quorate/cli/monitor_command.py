@@ -116,12 +116,14 @@ def _health(
 
 
 def _risks_in(file: Path) -> list[Risk]:
+    """Return the accepted risks in `file`, which is YAML or has lines `RULE SUBJECT: REASON`."""
     text = decode(file.read_bytes())
     is_yaml = re.search(r"^\s*- +(\{ *)?(rule|subject|reason|by|until|bound):", text, re.MULTILINE)
     return read_risks(file) if is_yaml else [*from_lines(text, str(file))]
 
 
 def _write_setup(folder: Path, words: list[str], textfile: Path, timeout_s: int) -> None:
+    """Write the monitor's service, timer and alert rules into `folder`, and say what follows."""
     script = Path(sys.argv[0]).absolute()
     program = [str(script)] if script.name == "quorate" else [sys.executable, "-m", "quorate.cli"]
     program[0] = own_path(program[0])

@@ -62,7 +62,7 @@ def night(
     start = launch([*(tests or ()), *context.args])
     end_s = next_time(until, datetime.now().astimezone()) if until else None
     hours = Hours(end_s, time.time() + 60 * minutes if minutes else inf)
-    _check(start, hours, prove=prove, explore=explore)
+    _check_options(start, hours, prove=prove, explore=explore)
     risks = accepted_risks(listed(accept), start.home)
     request = Request(start.home, start.arguments, hours, risks, frozen, has_suites=not tests)
     try:
@@ -80,7 +80,8 @@ def night(
     raise typer.Exit(status)
 
 
-def _check(start: Launch, hours: Hours, *, prove: bool, explore: bool) -> None:
+def _check_options(start: Launch, hours: Hours, *, prove: bool, explore: bool) -> None:
+    """Raise InputError if the options of the night do not go together."""
     if prove and start.reports != CHECKOUT / "reports":
         raise InputError("--prove: works only in a checkout of Quorate; leave it out")
     if explore and not hours.end_s:

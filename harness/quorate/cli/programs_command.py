@@ -46,4 +46,5 @@ def write_programs(folder: Path) -> None:
 
 
 def _kind_of(name: str) -> Output:
+    """Return the kind of output that the node's file `name` is: a module or a command."""
     return NODE_MODULE if name.endswith(".py") else NODE_COMMAND

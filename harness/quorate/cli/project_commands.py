@@ -41,7 +41,7 @@ def init(
     It overwrites no file. After you have installed a newer Quorate, use --upgrade in your project.
     """
     if upgrade:
-        _upgrade(folder)
+        _upgrade_project(folder)
         return
     files = sorted(file for file in (EXAMPLES / "project").iterdir() if file.is_file())
     names = [*(file.name for file in files), "examples"]
@@ -52,7 +52,7 @@ def init(
             way_out += f", or renew this project's examples and schema with `{command}`"
         raise InputError(f"{folder / taken[0]}: is there already; {way_out}")
     try:
-        _copy(_examples() | {file.name: file for file in files}, folder)
+        _write_new_project(_examples() | {file.name: file for file in files}, folder)
     except BaseException:  # half a project would be in the way of the next call
         shutil.rmtree(folder / "examples", ignore_errors=True)
         for copied in filter(os.path.lexists, (folder / file.name for file in files)):
@@ -70,7 +70,8 @@ def _examples() -> dict[str, Path]:
     }
 
 
-def _copy(files: dict[str, Path], folder: Path) -> None:
+def _write_new_project(files: dict[str, Path], folder: Path) -> None:
+    """Copy `files` into `folder` by their names, and add .gitignore and the schema."""
     for name, file in files.items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         NEW_FILE.write(folder / name, file.read_bytes())
@@ -81,10 +82,12 @@ def _copy(files: dict[str, Path], folder: Path) -> None:
 
 
 def _is_project(folder: Path) -> bool:
+    """Return whether `folder` is the top folder of a project."""
     return project_at(folder.resolve()) == folder.resolve()
 
 
-def _upgrade(folder: Path) -> None:
+def _upgrade_project(folder: Path) -> None:
+    """Renew the examples and the schema of the project in `folder`, and say what changed."""
     if not _is_project(folder):
         way_out = "name the folder with its pytest.ini, or leave out --upgrade for a new one"
         raise InputError(f"{folder}: is no project of Quorate; {way_out}")

@@ -39,6 +39,7 @@ def rules(
 
 
 def _explanation(name: str) -> str:
+    """Return the text that explains `name`: an invariant, a known cause or a rule."""
     if invariant := re.fullmatch(r"(I\d+)(\..*)?", name.upper()):
         return _explain_invariant(invariant[1])
     if name not in RULES and (cause := _explain_known_cause(name)):
@@ -60,6 +61,7 @@ def _explain_known_cause(name: str) -> str:
 
 
 def _explain_invariant(number: str) -> str:
+    """Return the sentences and descriptions of the invariant `number`, such as I7."""
     if unknown := unknown_numbers([number]):
         raise InputError(unknown)
     lines = []

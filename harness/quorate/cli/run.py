@@ -139,6 +139,7 @@ def _explain_usage(error: typer.TyperException) -> Exit:
 
 
 def _print_error(status: Exit, message: str) -> Exit:
+    """Print `message` as one line, and return the exit status: `status`, but for `monitor`."""
     if _command_word() == "monitor":  # Nagios reads standard output, and takes 2 for CRITICAL
         print(f"QUORATE UNKNOWN - {one_line(message).replace('|', '/')}")
         return Exit.UNKNOWN

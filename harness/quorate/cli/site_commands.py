@@ -101,6 +101,7 @@ def check_files(
 def _write_fixes(
     paths: list[Path], new: Path, chosen: Sequence[str], *, as_json: bool, forecast: bool
 ) -> Fixed:
+    """Write a fixed copy of the cluster in `paths` into the folder `new`, and print the fixes."""
     first, *others = clusters(paths)
     if others:
         raise InputError(f"--fixes: {first.name} and {others[0].name} are two clusters; name one")
@@ -121,6 +122,7 @@ def _write_fixes(
 def _check_and_print(
     paths: list[Path], difference: Difference | None, *, as_json: bool, forecast: bool
 ) -> list[Checked]:
+    """Check each cluster in `paths`, or take the new side of `difference`, and print it."""
     sites = []
     with_verdict = forecast and not difference
     for checked in (
@@ -143,6 +145,7 @@ def _check_and_print(
 
 
 def _check_each_cluster(paths: list[Path], *, forecast: bool) -> Iterator[Checked]:
+    """Yield the check of each cluster in `paths`, and show the progress."""
     for files in clusters(paths):
         progress(f"checking {len(files.sources)} files of {files.name}")
         yield check(files, forecast=forecast)
