@@ -44,7 +44,11 @@ class Worse:
     def is_sure(self) -> bool:
         """False if guests only need more of a node whose memory is not known."""
         before, after = self.before, self.after
-        return bool(after.fates or _risks(after) - _risks(before) or _lack(after) > _lack(before))
+        return bool(
+            after.fates
+            or _dangers_of(after) - _dangers_of(before)
+            or _lack_mib(after) > _lack_mib(before)
+        )
 
 
 @dataclass
@@ -70,7 +74,7 @@ def compare(new_files: Files, old_files: Files, *, forecast: bool = True) -> Dif
     new_files, old_files = _without_loaded(new_files, old_files)
     old, site = check(old_files, forecast=forecast), Site(new_files)
     try:
-        actions, failed = _apply(site, old.site), old.failed
+        actions, failed = _actions_of_change(site, old.site), old.failed
     except tools.Failed as error:
         actions, failed = None, [*old.failed, old.secrets.hide(str(error))]
     new = check_site(site, forecast=forecast)
@@ -99,7 +103,7 @@ def compare_copy(edited: Files, original: Checked) -> Difference:
     old = original if old_files is original.site.files else check(old_files, forecast=False)
     site = Site(new_files)
     try:
-        actions, failure = _apply(site, old.site), None
+        actions, failure = _actions_of_change(site, old.site), None
     except tools.Failed as error:
         actions, failure = None, error
     if has_state(site):
@@ -121,11 +125,13 @@ def _without_loaded(new: Files, old: Files) -> tuple[Files, Files]:
 
 
 def _loaded_texts(files: Files) -> list[str]:
+    """Return the sorted texts in `files` that show what the running nodes have loaded."""
     sources = (*files.sources, *files.states)
     return sorted(source.text for source in sources if LOADED.search(source.name))
 
 
 def _only_files(files: Files) -> Files:
+    """Return `files` without the outputs that show what the running nodes have loaded."""
     return replace(
         files,
         sources=[source for source in files.sources if not LOADED.search(source.name)],
@@ -181,7 +187,7 @@ def _replaces(new: Files, old: Files) -> bool:
 
 
 def _split(ours: Checked, theirs: Checked) -> tuple[list[BrokenRule], list[BrokenRule]]:
-    """Return the findings that only we have, and those of both. Lines may have moved."""
+    """Return the findings that only `ours` has, and those of both. Lines may have moved."""
     our_key, their_key = _keys(ours), _keys(theirs)
     unmatched = Counter(
         their_key(finding, spot) for finding in theirs.findings for spot in finding.remarks
@@ -210,7 +216,7 @@ def _keys(checked: Checked) -> Callable[[BrokenRule, Spot], tuple[str, str]]:
     return lambda finding, remark: (finding.rule.name, file.sub("FILE", remark.text))
 
 
-def _apply(new: Site, old: Site) -> list[transition.Action] | None:
+def _actions_of_change(new: Site, old: Site) -> list[transition.Action] | None:
     """Let the new site start from the state of the old one, and return what happens then."""
     given = {source.name for source in new.files.of(*PACEMAKER)}
     is_damaged = any(remark.place.file in given for remark in new.unread)
@@ -240,7 +246,7 @@ def worse_forecasts(new: list[Forecast], old: list[Forecast]) -> Iterator[Worse]
             yield worse
 
 
-def _lack(forecast: Forecast | None) -> int:
+def _lack_mib(forecast: Forecast | None) -> int:
     """Return the MiB that the nodes lack for their guests, their QEMUs and themselves."""
     return sum(_lack_by_node(forecast).values()) if forecast else 0
 
@@ -264,7 +270,10 @@ def _grown(before: Forecast | None, after: Forecast) -> dict[str, int]:
 
 
 def _unknown_room(worse: list[Worse]) -> Iterator[str]:
-    needs = sorted(pair for one in worse for pair in _grown(one.before, one.after).items())
+    """Yield a line on the nodes of unknown memory whose guests need more in `worse`."""
+    needs = sorted(
+        pair for forecasts in worse for pair in _grown(forecasts.before, forecasts.after).items()
+    )
     if most := dict(needs):
         yield (
             f"Whether {named([f'{node} has {mib} MiB' for node, mib in most.items()])} for its "
@@ -283,7 +292,8 @@ def _suffers(forecast: Forecast, fate: Fate, was: Fate | None, migrated: set[str
     return fate.what == "down" or (fate.what, was.what) == ("restarts", "stays")
 
 
-def _risks(forecast: Forecast | None) -> set[str]:
+def _dangers_of(forecast: Forecast | None) -> set[str]:
+    """Return the names of the dangers in `forecast`: too little memory, no sure fencing."""
     if forecast is None:
         return set()
     risks = {f"memory of {node}" for node in _lack_by_node(forecast)}

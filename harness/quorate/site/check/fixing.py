@@ -65,7 +65,7 @@ class Fixed:
             reason = self.refused.get(rule) or why_withheld(site, fix.edits)
             if fix.edits and self.fixes and not reason:
                 # Only the files as they were given show what the nodes have not loaded yet.
-                earlier = [edit for made in self.fixes for edit in made.edits]
+                earlier = [edit for applied in self.fixes for edit in applied.edits]
                 reason = why_withheld(self.before.site, [*earlier, *fix.edits])
             left.append(Fix(rule, by_hand=reason) if reason else fix)
         return left
@@ -98,6 +98,7 @@ def fixed(checked: Checked, chosen: Collection[str] = ()) -> Fixed:
 
 
 def _is_wanted(fix: Fix, chosen: Collection[str]) -> bool:
+    """Return whether `fix` is plain, or is a choice whose rule is in `chosen`."""
     is_chosen = ALL in chosen or fix.rule in chosen
     return fix.kind == "plain" or (fix.kind == "choice" and is_chosen)
 
@@ -168,6 +169,7 @@ def with_fixes(now: Fixed, more: Sequence[Fix]) -> Fixed:
 
 
 def _places_by_rule(findings: Sequence[BrokenRule]) -> Counter[str]:
+    """Count the places of `findings` by the name of their rule."""
     return Counter(finding.rule.name for finding in findings for _ in finding.remarks)
 
 

@@ -91,4 +91,5 @@ def tests_named_by(risk: Risk) -> set[str]:
 
 
 def _covers_nothing(risk: Risk, why: str) -> str:
+    """Return the line that says that `risk` covers no finding, and `why`."""
     return one_line(f"The accepted risk {risk.label} covers nothing: {why}")
