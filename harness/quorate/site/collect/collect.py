@@ -79,13 +79,14 @@ class Login:
         """Run `script(visit)` on each host, until the monotonic time `until_s` at the latest."""
         if self.within_s is None:
             for visit in visits:
-                self._run(visit, script(visit), DEADLINE_S)
+                self._run_script(visit, script(visit), DEADLINE_S)
             return
         left_s = max(1, until_s - time.monotonic())
         with ThreadPoolExecutor(max(1, len(visits))) as threads:
-            [*threads.map(lambda visit: self._run(visit, script(visit), left_s), visits)]
+            [*threads.map(lambda visit: self._run_script(visit, script(visit), left_s), visits)]
 
-    def _run(self, visit: Visit, script: bytes, left_s: float) -> None:
+    def _run_script(self, visit: Visit, script: bytes, left_s: float) -> None:
+        """Run `script` on the host of `visit` within `left_s`, and store the result in `visit`."""
         shell = "sudo -n sh" if self.sudo else "sh"
         command = [*self.ssh, visit.host, shell] if visit.host else machine.outside(shell.split())
         if not visit.host and machine.is_in_tree() and os.geteuid():
@@ -187,7 +188,7 @@ def _ask_fence_device(
     if left_s < 1:
         return None
     visit = Visit(nodes[question.asker].host)
-    script = probes.of_device(site, question.device, question.target, left_s)
+    script = probes.fence_status_script(site, question.device, question.target, left_s)
     login.visit([visit], lambda _: FUNCTIONS.read_bytes() + script.encode(), until_s)
     answer = dict(_split_files(visit.output)).get(STATUS, "")
     if answer == NO_ANSWER:
@@ -225,7 +226,7 @@ def unpack(host: str, output: str, shared: list[str]) -> tuple[str, dict[str, st
         for name, text in raw.items()
         if not collect_logs.is_history(name)
     }
-    files |= collect_logs.cleaned(raw)
+    files |= collect_logs.cleaned_history(raw)
     if unreadable := sorted({path for name, path in pairs if name == UNREADABLE}):
         files[UNREADABLE] = "".join(unreadable)
     node = files.pop("node", "").strip()
@@ -247,6 +248,7 @@ def _split_files(output: str) -> list[tuple[str, str]]:
 
 
 def _mask_file(name: str, text: str, shared: list[str]) -> str:
+    """Return `text`, the content of a node's file `name`, with numbered masks for its secrets."""
     is_file = not name.startswith(("handlers/", "running/")) or name.startswith("running/guest-")
     masked_text = outgoing.configuration(text) if is_file else masked(text)
     return outgoing.with_numbered_secrets(text, masked_text, shared)
@@ -267,6 +269,7 @@ def _number_digests(output: str, known: list[str]) -> str:
 
 
 def _stays_inside(name: str) -> bool:
+    """Return whether the path `name` is relative, and cannot lead out of its folder."""
     path = PurePosixPath(name)
     return bool(path.parts) and not path.is_absolute() and ".." not in path.parts
 
@@ -299,6 +302,7 @@ def save_visits(visits: list[Visit], into: Path) -> list[str]:
 
 
 def _save_files(visit: Visit, into: Path) -> None:
+    """Write the files of `visit` below `into`, which only its owner may read."""
     into.mkdir(parents=True, exist_ok=True)
     into.chmod(0o700)  # also one that was there, and empty
     for name, text in visit.files.items():

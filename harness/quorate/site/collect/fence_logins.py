@@ -184,6 +184,7 @@ class Account:
         return max((int(start.get("last-rc-change", 0)) for start in of_device), default=0)
 
     def _save(self, failures: list[Failure], good: Collection[Question]) -> None:
+        """Store the latest `failures` and the `good` logins in the account's notes."""
         self._notes.truncate(0)
         print(json.dumps([failures[-32:], [*good]]), file=self._notes, flush=True)
 

@@ -16,7 +16,10 @@ BAD_TIME = 64
 
 
 def script(since: str) -> bytes:
-    """Return the script. It runs in a subshell, before the one for the other files."""
+    """Return the script that prints a node's logs from the time `since`.
+
+    It runs in a subshell, before the one for the other files.
+    """
     return (
         f"(since={shlex.quote(since)} most={MOST_BYTES}\n{SCRIPT.read_text()}) || exit\n".encode()
     )
@@ -27,7 +30,7 @@ def is_history(name: str) -> bool:
     return "var/log/" in name or "/pengine/" in name
 
 
-def cleaned(files: dict[str, str]) -> dict[str, str]:
+def cleaned_history(files: dict[str, str]) -> dict[str, str]:
     """Return the logs and inputs among a node's files. The others tell what is secret."""
     inputs = {
         name.removesuffix(".bz2") + ".xml": _unpack_input(text)

@@ -29,7 +29,7 @@ LANES = 4
 
 def script(site: Site, node: str, within_s: float = 180) -> str:
     """Return the calls of the functions in collect_running.sh. Each name is a quoted argument."""
-    lines = [SURVIVOR.read_text(), *_ask_about_needs(site, node), *of_boot(site, node)]
+    lines = [SURVIVOR.read_text(), *_ask_about_needs(site, node), *ask_about_boot(site, node)]
     lines += _ask_about_services(site, node, within_s / 4)
     if fencing.devices(site):
         lines.append(_answer("fencings", "fencings"))
@@ -63,7 +63,7 @@ def _ask_about_needs(site: Site, node: str) -> Iterator[str]:
         yield _answer("sbd-slots", "soon", ("sh", "-c", RUNNING_NAMES))
 
 
-def of_boot(site: Site, node: str) -> Iterator[str]:
+def ask_about_boot(site: Site, node: str) -> Iterator[str]:
     """Yield the questions about a node's next boot, with their functions."""
     yield _answer("kernels", "kernels" if site.drbds or site.replicas else "running_kernel")
     yield from (FSTAB.read_text(), _answer("fstab", "fstab"))
@@ -110,7 +110,7 @@ def _export_for_starts(site: Site) -> str:
     )
 
 
-def of_device(site: Site, device: str, target: str, within_s: float) -> str:
+def fence_status_script(site: Site, device: str, target: str, within_s: float) -> str:
     """Return the script that asks the fence device `device` for the power of `target`."""
     call = shlex.join(("fence_status", agent_call.status(site, site.cib.resources[device], target)))
     return SURVIVOR.read_text() + _in_lanes("fence-status", min(STATUS_S, within_s), [[call]])
@@ -123,6 +123,7 @@ def _in_lanes(name: str, within_s: float, lanes: Iterable[list[str]]) -> str:
 
 
 def _ring_names(site: Site) -> list[str]:
+    """Return the addresses of Corosync's rings that are host names."""
     rings = (entry.value for node in site.corosync.nodes for entry in addresses(node))
     return [name for name in rings if re.fullmatch(r"(?![\d.]+$)\w[\w.-]*", name)]
 

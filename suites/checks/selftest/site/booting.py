@@ -58,7 +58,7 @@ class Node:
 
     def answers(self):
         """Return all that leaves the node, before `collect` masks anything."""
-        calls = "\n".join(probes.of_boot(self._site(self.files), "east"))
+        calls = "\n".join(probes.ask_about_boot(self._site(self.files), "east"))
         done = self.type(collect.FUNCTIONS.read_text() + calls)
         parts = done.stdout.split("\0")[1:]
         assert parts, done.stderr
