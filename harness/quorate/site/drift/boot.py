@@ -36,6 +36,7 @@ def kernels(running: Running) -> list[Value]:
 
 
 def _grub_value(running: Running, key: str) -> str:
+    """Return the last value that a node has printed for GRUB's setting `key`, or ""."""
     values = [line[1].strip("\"' ") for _, line in running.lines("kernels", f"{key} (.*)")]
     return values[-1] if values else ""
 
@@ -83,6 +84,7 @@ def _none_is_enabled(running: Running, *units: str) -> bool:
 
 
 def _is_enabled_on_any_node(site: Site, *units: str) -> bool:
+    """Return whether any node of `site` starts one of `units` at its boot."""
     states = (_unit_state(running, unit) for running in site.running.values() for unit in units)
     return any(state.is_(*ENABLED) for state in states)
 
@@ -135,6 +137,7 @@ def _missed_units(site: Site, node: str) -> Iterator[tuple[str, str]]:
 
 
 def _misses_libvirtd(site: Site, node: str) -> bool:
+    """Return whether `node` needs libvirtd for its VMs, and does not start it at a boot."""
     running, units = site.running[node], ("libvirtd", "libvirtd.socket")
     if not _hosts_guests(site, node) or any(storage_dependencies.hypervisors(site)):
         return False  # it needs none, or the cluster starts it
@@ -143,6 +146,7 @@ def _misses_libvirtd(site: Site, node: str) -> bool:
 
 
 def _hosts_guests(site: Site, node: str) -> bool:
+    """Return whether `node` has libvirt, and Pacemaker may place a VM there."""
     guests = site.cib.of_type("VirtualDomain")
     has_libvirt = not unmet_requirements.hypervisors(site)[node].is_absent
     return has_libvirt and any(locations.may_be_chosen(site, guest, node) for guest in guests)

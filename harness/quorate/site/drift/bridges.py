@@ -64,6 +64,7 @@ class NextBoot:
         return self._with_doubts(name, flaw) if flaw and flaw.is_sure else flaw
 
     def _why_not_made(self, name: str) -> Flaw:
+        """Return why no program makes the interface `name` at the next boot."""
         facts = self.facts
         if any("refused" in answer for answer in facts.of("ifupdown").values()):
             text = "ifupdown refuses its files, and `ifquery --list` says why"
@@ -108,6 +109,7 @@ class NextBoot:
         ]
 
     def _leads_out(self, name: str) -> bool:
+        """Return whether the interface `name` can be an uplink: a card, virtual, or with ports."""
         is_master = any(link.master == name for link in self.facts.links.values())
         return self.facts.kind(name) in ("card", *VIRTUAL) or is_master
 
@@ -135,6 +137,7 @@ def _flaw_of_alternatives(steps: list[Step]) -> Flaw | None:
 
 
 def _surest(flaws: Iterable[Flaw]) -> Flaw | None:
+    """Return the first of `flaws` that is sure, else the first of all; None without any."""
     return max(flaws, key=lambda flaw: flaw.is_sure, default=None)
 
 
@@ -167,6 +170,7 @@ def _interface_to(running: Running, address: str) -> str:
 
 @once
 def _flawed_interfaces(site: Site) -> list[_NeededInterface]:
+    """Return the interfaces that a resource needs on a node, and that a boot may not make."""
     flawed: list[_NeededInterface] = []
     for node, running in site.running.items():
         if "network" not in running.outputs:

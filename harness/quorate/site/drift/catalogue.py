@@ -11,7 +11,7 @@ KINDS = (
     drbd.not_loaded,
     drbd.unequal_blocks,
     mounts.missing_devices,
-    mounts.of_cluster,
+    mounts.cluster_devices_in_fstab,
     mounts.missing_swap,
     bridges.lost,
     boot.drbd_module,

@@ -32,6 +32,7 @@ def not_loaded(site: Site) -> Iterator[Drift]:
 
 
 def _drift(node: str, key: str, written: Value, loaded: Value) -> Drift:
+    """Return the drift of `key` on `node`, whose file has `written` while it runs `loaded`."""
     new, old = _format_setting(key, written), _format_setting(key, loaded)
     at_boot = f"Corosync gets {new}"
     if PARTING.fullmatch(key):

@@ -51,6 +51,7 @@ def _users_by_drbd(site: Site) -> dict[str, str]:
 
 
 def _drift(node: str, name: str, user: str, difference: _Difference) -> Drift:
+    """Return `difference` of the DRBD resource `name` as a drift. `user` is its resource id."""
     written, loaded = difference
     old = _format_option(loaded.name, loaded.value)
     if written:
@@ -108,6 +109,7 @@ def _differences(drbd: Drbd, node: str, loaded: LoadedResource) -> Iterator[_Dif
 
 
 def _different_options(drbd: Drbd, host: str, loaded: LoadedResource) -> Iterator[_Difference]:
+    """Yield each option that `host` has `loaded` with another value than `drbd` has."""
     entries = [
         entry for entry in drbd.section.entries if entry.name != "on" or host in entry.value.split()
     ]

@@ -29,6 +29,7 @@ class Owner(NamedTuple):
 
 @once
 def _fstabs(site: Site) -> dict[str, Fstab]:
+    """Return the fstab of each node that was read, by its name."""
     return {node: Fstab(running) for node, running in site.running.items()}
 
 
@@ -67,7 +68,7 @@ def missing_swap(site: Site) -> Iterator[Drift]:
             yield _drift(node, mount, text, "It runs without that swap")
 
 
-def of_cluster(site: Site) -> Iterator[Drift]:
+def cluster_devices_in_fstab(site: Site) -> Iterator[Drift]:
     """Yield the devices of DRBD and of the cluster's resources that a boot tries to mount."""
     for node, table, mount in _boot_mounts(site):
         if owner := _owner_in_cluster(site, node, mount):
@@ -107,6 +108,7 @@ def unseen(site: Site) -> Iterator[Drift]:
 
 
 def _drift(node: str, mount: Mount, text: str, effect: str) -> Drift:
+    """Return the drift of `mount` on `node`: `text` says what is wrong, `effect` what follows."""
     return Drift(
         mount.place,
         node,
@@ -118,10 +120,12 @@ def _drift(node: str, mount: Mount, text: str, effect: str) -> Drift:
 
 
 def _quoted(name: str) -> str:
+    """Return `name` quoted for a shell, or escaped if it has unprintable characters."""
     return shlex.quote(name) if name.isprintable() else ascii(name)
 
 
 def _is_on_drbd(table: Fstab, paths: set[str]) -> bool:
+    """Return whether one of `paths`, or a device below them in `table`, is a DRBD device."""
     return any(path.startswith("/dev/drbd") for path in paths | table.below(paths))
 
 

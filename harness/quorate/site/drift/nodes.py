@@ -17,6 +17,7 @@ SPARE_KIB, FULL_PERCENT = 64 * 1024, 95
 
 
 def _versions_by_part(running: Running) -> dict[str, Value]:
+    """Return the versions of a node's packages, and of its loaded DRBD module, by name."""
     loaded = {"DRBD's module": running.drbd_version} if running.drbd_version else {}
     return {**running.packages, **loaded}
 

@@ -57,6 +57,7 @@ def lose_disks(site: Site) -> bool:
 
 
 def _equipment(guest: Guest) -> list[str]:
+    """Return the disks, networks and memory of `guest` in words, as "the disk /dev/drbd0"."""
     disks = (f"the disk {quotable(disk)}" for disk in guest.disks if disk)
     networks = (f"the network {quotable(network)}" for network in guest.networks if network)
     return [*disks, *networks, f"{guest.maximum_mib} MiB"]  # a balloon moves while it runs

@@ -29,5 +29,6 @@ def left_behind(site: Site) -> Iterator[Drift]:
 
 
 def _drift(part: vm_parts.Part, caveat: str) -> Drift:
+    """Return the drift of a VM's `part`. `caveat` has `{}` for the part's label."""
     text = f"{part.guest.id} {caveat.format(part.label)}"
     return Drift(part.place, "", part.label, caveat=text, resource=part.guest.id, fails="maybe")

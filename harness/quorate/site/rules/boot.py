@@ -44,7 +44,7 @@ def fstab_mounts_cluster_device(site: Site) -> Hits:
 
     On NODE, add the option `noauto` to the line of SOURCE in /etc/fstab, or remove the line.
     """
-    return hits_of_drifts(mounts.of_cluster(site))
+    return hits_of_drifts(mounts.cluster_devices_in_fstab(site))
 
 
 @rule("error")
