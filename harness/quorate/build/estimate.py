@@ -51,7 +51,7 @@ RUNS = 20
 
 @dataclass(frozen=True)
 class Estimate:
-    """For the lab of a run."""
+    """The seconds that builds and tests will take in the lab of `plan`."""
 
     plan: Plan
     state: State
@@ -62,17 +62,20 @@ class Estimate:
 
     @cached_property
     def _has_kvm(self) -> bool:
+        """Whether the lab is likely to run under KVM, and not in emulation."""
         if self.accel == "auto" and self.plan.clock_rate == 1:
             return not (known_slowness(self.state) or plain_reason())
         return self.accel == "kvm"
 
     @cached_property
-    def _is_fixed(self) -> bool:
+    def _has_fixed_clock(self) -> bool:
+        """Whether the lab's clock keeps one rate: under KVM, or because the plan sets the rate."""
         return self._has_kvm or "clock_rate" in self.plan.model_fields_set
 
     @cached_property
     def _working_rate(self) -> float:
-        if self._is_fixed:
+        """The rate of the lab's clock while its nodes are busy."""
+        if self._has_fixed_clock:
             return self.plan.clock_rate
         measured = None if self.is_for_usual_machine else known_slowness(self.state)
         slowness = measured or USUAL_SLOWNESS
@@ -81,13 +84,14 @@ class Estimate:
     @property
     def rate(self) -> float:
         """The mean clock rate that the lab is likely to have."""
-        return self._working_rate if self._is_fixed else self._mean_rate(self._working_rate)
+        return self._working_rate if self._has_fixed_clock else self._mean_rate(self._working_rate)
 
     def _mean_rate(self, working_rate: float) -> float:
+        """Return the mean rate of an adaptive clock that slows down to `working_rate`."""
         return min(1.0, working_rate * SPEEDUP)
 
     def images_s(self) -> float:
-        """Return the time that the images take, unless they are there."""
+        """Return the seconds that the build of the images takes; 0 if they are built already."""
         return 0 if image.of_nodes(self.state, self.plan).folder.is_dir() else IMAGES_S
 
     def build_s(self, sides: Sides, *, has_checkpoint: bool = False) -> float:
@@ -100,7 +104,7 @@ class Estimate:
         return seconds * (KVM_SHARE if self._has_kvm else 1)
 
     def start_s(self, *, builds: bool) -> float:
-        """Return the time until the first test without a change."""
+        """Return the seconds until the first test without a change: a build, or a restore."""
         if not builds and (self.state.checkpoint / MANIFEST).exists():
             return RESTORE_S
         return (BUILD_S + EACH_GUEST_S * len(self.plan.guests)) * (
@@ -124,9 +128,11 @@ class Estimate:
             return AROUND_S + BUSY_S / self._working_rate
         timers = self.topology.timers
         waits_s = timers.held_writes_s + EACH_START_S * (timers.starts - 1)
-        lab_s = (
-            FAULT_S + waits_s + RETURNS_S * ("returns" in marks) + MINUTES_S * ("minutes" in marks)
-        )
+        lab_s = FAULT_S + waits_s
+        if "returns" in marks:
+            lab_s += RETURNS_S
+        if "minutes" in marks:
+            lab_s += MINUTES_S
         if "fast resync" in self.plan.twin.lacks and {"returns", "power"} <= {*marks}:
             lab_s += SLOW_RESYNC_S
         if "returns" in marks:
@@ -135,27 +141,32 @@ class Estimate:
 
     @cached_property
     def topology(self) -> Topology:
-        """That of the plan, which works it out anew at each call."""
+        """The plan's topology. It is cached here, since the plan works it out at each call."""
         return self.plan.topology
 
     def _for_any_guest(self, test: str) -> str:
+        """Return the id of `test` in a form that is the same for each guest of the plan."""
         return for_any_guest(test, self.plan.guests)
 
     @cached_property
     def _stored_s(self) -> dict[tuple[str, Verdict], list[float]]:
         """The seconds of the lab that each test took in the last runs of such a cluster."""
-        found: dict[tuple[str, Verdict], list[float]] = {}
-        for run in [] if self.is_for_usual_machine else [*runs(self.reports)][-RUNS:]:
+        seconds: dict[tuple[str, Verdict], list[float]] = {}
+        if self.is_for_usual_machine:
+            return seconds
+        for run in list(runs(self.reports))[-RUNS:]:
             with suppress(InputError, ValueError):  # it is damaged, or had several rates
-                rate = self._rate_of(run)
-                for case in durations(run) if rate else ():
+                rate = self._clock_rate_of(run)
+                if not rate:
+                    continue
+                for case in durations(run):
                     if case.result and case.cluster_s:
                         key = self._for_any_guest(case.test), case.result.verdict
-                        found.setdefault(key, []).append(case.cluster_s * rate)
-        return found
+                        seconds.setdefault(key, []).append(case.cluster_s * rate)
+        return seconds
 
-    def _rate_of(self, run: Path) -> float:
-        """Return the mean clock rate of a run; 0 if it had other timers or another cluster."""
+    def _clock_rate_of(self, run: Path) -> float:
+        """Return the mean clock rate of `run`; 0 if it had other timers or another cluster."""
         facts, plan = read_values(run / FACTS), read_values(run / PLAN)
         is_alike = (facts.get("profile") == "kvm") == self._has_kvm and not had_longer_timers(run)
         is_same = is_alike and plan.get("twin", {}).get("of", "") == self.plan.twin.of
