@@ -145,7 +145,7 @@ def clusters(paths: Sequence[Path]) -> list[Files]:
         InputError: a path cannot be read, none has a configuration, or a risk has a mistake.
     """
     files_by_path = {
-        path: _stdin() if path == STDIN else find(path) for path in dict.fromkeys(paths)
+        path: _read_stdin() if path == STDIN else find(path) for path in dict.fromkeys(paths)
     }
     for path, files in files_by_path.items():
         files.risks += risks_at(path)
@@ -165,10 +165,12 @@ def clusters(paths: Sequence[Path]) -> list[Files]:
 
 
 def _is_status(files: Files) -> bool:
+    """Return whether `files` have a cluster's status, and no damaged file."""
     return bool(files.states) and not files.damaged
 
 
 def _why_unusable(files: Files) -> str:
+    """Return why `files` give nothing to check, as one line."""
     if files.damaged:
         return files.damaged[0]
     for why, names in files.skipped.items():
@@ -178,7 +180,8 @@ def _why_unusable(files: Files) -> str:
     return f"{files.name}: {FOREIGN}; {wanted}. For logs, type `quorate explain`"
 
 
-def _stdin() -> Files:
+def _read_stdin() -> Files:
+    """Return what standard input has, as the files of one cluster."""
     if sys.stdin is None:
         raise InputError("standard input is closed; name a file instead of -")
     files = Files("stdin")
@@ -226,7 +229,7 @@ def check_site(site: Site, *, forecast: bool, with_fixes: bool = True) -> Checke
         checked.findings += _by_risk(checked, rule, spots, risks)
     checked.unused_risks += map(hide, unused_in_check(risks, _subjects_by_rule(checked)))
     if forecast and site.cibs:
-        _forecast(checked)
+        _add_forecasts(checked)
     checked.unchecked += map(hide, not_in_files(site, forecast=checked.now is not None))
     return checked
 
@@ -254,7 +257,7 @@ def _causes(hit: Hit, broken: list[tuple[Rule, list[Hit]]]) -> list[str]:
 
 
 def _spot(checked: Checked, rule: Rule, hit: Hit) -> Spot:
-    """Return the place of `hit` without secrets, and without any fix or remedy."""
+    """Return `hit` of `rule` as it is reported: with its remedy and fix, and without secrets."""
     hide = checked.secrets.hide
     text = f"{hit.text} ({hit.unless})" if hit.unless else hit.text
     subject = hide(subjects.subject(checked.site, hit))
@@ -307,6 +310,7 @@ def _by_risk(
 
 
 def _subjects_by_rule(checked: Checked) -> dict[str, list[str]]:
+    """Return the subject of each place in `checked`, by the name of the broken rule."""
     subjects_by_rule: dict[str, list[str]] = {}
     for finding in checked.findings:
         of_rule = subjects_by_rule.setdefault(finding.rule.name, [])
@@ -322,7 +326,8 @@ def secrets_of(site: Site) -> Secrets:
     return Secrets((source.text for source in sources), " ".join(public), printed)
 
 
-def _forecast(checked: Checked) -> None:
+def _add_forecasts(checked: Checked) -> None:
+    """Add the forecasts to `checked`, or note there why there are none."""
     site = checked.site
     if pasted_text.lacks_sections(site):
         checked.unchecked.append("The forecast: lines of Corosync's or DRBD's files are left out")
