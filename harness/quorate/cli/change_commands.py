@@ -4,7 +4,7 @@ from pathlib import Path
 
 import typer
 
-from quorate.cli.options import Accept, After, Before, Json, Page, app, listed
+from quorate.cli.options import Accept, After, Before, Json, Page, app, split_names
 from quorate.cli.output import print_json, write
 from quorate.compare import page as page_of
 from quorate.compare.answer import how_to_accept, idle_acceptances, open_rows
@@ -36,7 +36,7 @@ def compare_runs(
     tests = {outcome.test for outcome in comparison.outcomes}
     signed = (row for row in stored if row.accepted_by and row.test)
     risks = [Risk(rule=row.name, reason=row.reason, by=row.accepted_by) for row in signed]
-    given = accepted_risks(listed(accept), Path.cwd())
+    given = accepted_risks(split_names(accept), Path.cwd())
     comparison = comparison.with_rows(
         (row for row in stored if row.test not in tests), risks + given
     )

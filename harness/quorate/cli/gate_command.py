@@ -5,7 +5,7 @@ from typing import Annotated
 
 import typer
 
-from quorate.cli.options import Accept, Selection, app, listed
+from quorate.cli.options import Accept, Selection, app, split_names
 from quorate.cli.output import write
 from quorate.gate.request import BLIND_MINUTES, MINUTES, ROUNDS, Request
 lazy from quorate.compare import page
@@ -65,10 +65,10 @@ def gate(
         change,
         selection=[*plan_option, *(selection or ())],
         against=against or (),
-        guests=listed(guest),
+        guests=split_names(guest),
         minutes=minutes,
         repeat=repeat,
-        accepts=listed(accept),
+        accepts=split_names(accept),
         runs_all=anyway,
         anew=anew,
     )

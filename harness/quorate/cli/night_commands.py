@@ -7,7 +7,7 @@ from typing import Annotated
 
 import typer
 
-from quorate.cli.options import Accept, Runs, app, listed
+from quorate.cli.options import Accept, Runs, app, split_names
 from quorate.cli.output import write
 from quorate.errors import InputError
 from quorate.night.hours import Hours
@@ -63,7 +63,7 @@ def night(
     end_s = next_time(until, datetime.now().astimezone()) if until else None
     hours = Hours(end_s, time.time() + 60 * minutes if minutes else inf)
     _check_options(start, hours, prove=prove, explore=explore)
-    risks = accepted_risks(listed(accept), start.home)
+    risks = accepted_risks(split_names(accept), start.home)
     request = Request(start.home, start.arguments, hours, risks, frozen, has_suites=not tests)
     try:
         if only_lists(start.arguments):

@@ -135,6 +135,6 @@ Accept = Annotated[
 ]
 
 
-def listed(values: list[str] | None) -> list[str]:
+def split_names(values: list[str] | None) -> list[str]:
     """Return the names of an option that can be repeated, and that takes commas."""
     return [name for names in values or () for name in names.replace(",", " ").split()]

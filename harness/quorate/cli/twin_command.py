@@ -41,13 +41,13 @@ def twin(
     if others:
         raise InputError(f"{files.name} and {others[0].name} are two clusters; name one")
     wanted = [name for names in guest or () for name in names.split(",")]
-    made = make.make(files, wanted, own_vm.split_off_own_vms(into / PLAN)[1])
-    kept = folder.write(made, into)
-    write(folder.summary(made))
-    for line in misspelt_risks(made.risks):
+    new_twin = make.make(files, wanted, own_vm.split_off_own_vms(into / PLAN)[1])
+    kept = folder.write(new_twin, into)
+    write(folder.summary(new_twin))
+    for line in misspelt_risks(new_twin.risks):
         write(line)
     for name in kept:
         write(f"Your {into / name} is kept. The derived limits are in {name}.new.")
     write(f"Now type: quorate test failover -m quick --plan {shlex.quote(str(into))}")
-    for failure in made.failures:
+    for failure in new_twin.failures:
         write(failure)
