@@ -24,7 +24,7 @@ SCOPE_S = 5
 
 
 def take() -> str | None:
-    """Give priority to this process and to all that it starts. Return why it has none, or None."""
+    """Raise the CPU priority of this process and its children. Return why that fails, or None."""
     try:
         set_nice(os.getpid(), min(NICE, os.getpriority(os.PRIO_PROCESS, 0)))
     except PermissionError:

@@ -128,7 +128,7 @@ class Lab:
         return True
 
     def note_built(self) -> None:
-        """Let later runs emulate too, if this is a cluster that KVM could not build."""
+        """Remember that KVM failed, if only emulation could build this cluster."""
         if self._kvm_failure:
             accel.give_up_kvm(self.state, self._kvm_failure)
 
@@ -239,7 +239,7 @@ class Lab:
         self.restore()
 
     def take_over(self, stack: str) -> bool:
-        """Take over another lab's checkpoint with its keys. Return False if none fits this one."""
+        """Copy another lab's checkpoint and keys. Return False if none fits this lab's `stack`."""
         digest = self.digest(stack)
         for other in () if self.plan.own_vm else self.state.others:  # each has its own copy
             theirs = Checkpoint(other.checkpoint, other.disks)

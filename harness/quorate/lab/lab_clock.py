@@ -18,18 +18,18 @@ class LabClock:
     """How it is to run. Without one, the plan's rate is fixed."""
 
     def renew(self, plan_rate: float, *, is_emulated: bool) -> None:
-        """Replace the page of an earlier capsule."""
+        """Make a new shared file for the lab's clock, in place of that of an earlier capsule."""
         self.file.unlink(missing_ok=True)
         if is_emulated:
             Page.create(self.file, lab_time.now_s(), self.setting or Setting(plan_rate))
 
     def keep_setting(self) -> None:
-        """Let the next page run like that of the last capsule."""
+        """Remember the clock's setting, so that the next capsule's clock runs the same way."""
         if self.file.exists():
             self.setting = Page(self.file).setting
 
     def follow(self, capsule: Capsule) -> None:
-        """Read the time from the page, for as long as the capsule runs."""
+        """Let this process take its time from the lab's clock, for as long as `capsule` runs."""
         if not self.file.exists():
             return
         page = Page(self.file)
@@ -39,7 +39,7 @@ class LabClock:
         capsule.when_ended(lambda: lab_time.leave(page))
 
     def leave(self) -> None:
-        """Go on with this machine's clock."""
+        """Let this process take its time from this machine's clock again."""
         if isinstance(page := lab_time.source(), Page):
             lab_time.leave(page)
 

@@ -121,7 +121,7 @@ def _swap_before(volume: Sequence[Region], at: int, *, since: int) -> range:
 
 
 def _may_be_rewritten(unchanged: Replica, at: int, page: bytes, other: bytes) -> bool:
-    """Return whether a replica may have got the page with its old content, as zeros to swap."""
+    """Return whether `page` may have been written again with its old content, as zeros in swap."""
     is_written_near = _region_from(unchanged.now, at) != _region_from(unchanged.saved, at)
     return is_written_near and sum(map(ne, page, other, strict=False)) < FEW_BYTES
 

@@ -122,7 +122,7 @@ def _save_state(connection: libvirt.virConnect, name: str, state: str, *, ignore
 
 @contextmanager
 def _first_command(memory: Path, command: str) -> Iterator[None]:
-    """Have a command ready for the second monitor of a machine that starts.
+    """Let the starting machine of `memory` run `command` first, on QEMU's second monitor.
 
     QEMU reads it when its main loop begins. libvirt starts the restore later, because it first
     waits for several answers from its own monitor.
