@@ -215,7 +215,7 @@ def _checkpoint_digest() -> str:
 
 
 def _all_equal(lab: Lab) -> Callable[[Mapping[str, int | None]], bool]:
-    """Return a test of whether the compared copies of each volume are equal.
+    """Return a function that says whether the compared replicas of each volume are equal.
 
     The user's own VM may make its replicas differ; see `judge/invariants/copies.py`.
     """
