@@ -39,7 +39,7 @@ class AgentLog:
         self.timeline.note(measured.clock.reading(life, "node_agent"))
 
     def note_sign_of_life(self, node: Node) -> None:
-        """End the node's gap."""
+        """Note that the agent of `node` is heard again, which ends a gap in its observation."""
         self.last_line_s[node.name] = lab_time.now_s()
         self._gaps[node.name].clear()
 

@@ -34,7 +34,7 @@ def is_of_checkpoint(target: Target) -> bool:
 
 
 def load(target: Target) -> dict[str, NodeState] | None:
-    """Read the stored state of every node. Return None if none fits this checkpoint and code."""
+    """Read the state that each node of `target` had at its checkpoint; None if none is stored."""
     try:
         stored = Beginning.model_validate_json((target.folder / FILE).read_bytes())
     except OSError, ValidationError:

@@ -28,7 +28,7 @@ class Burst:
         self._enough_s = self._end_s = -math.inf
 
     def begin(self) -> None:
-        """Let the writers hurry from now on."""
+        """Begin the burst: let the writers send quickly, so that many writes are at stake."""
         self._enough_s = lab_time.now_s() + LONGEST.total_seconds()
         self._end_s = self._enough_s + INJECTING.total_seconds()
 
@@ -43,7 +43,7 @@ class Burst:
 
     @property
     def is_enough(self) -> bool:
-        """Whether the fault may come."""
+        """Whether the fault may be injected: enough writes are acknowledged, or time is up."""
         late = lab_time.now_s() >= self._enough_s
         return late or all(count >= ENOUGH for count in self._acknowledged.values())
 

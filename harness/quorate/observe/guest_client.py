@@ -166,14 +166,14 @@ class NoClient:
         self._neighbour = neighbour
 
     def require(self, *objectives: Objective, from_now: bool = False) -> None:
-        """Pass on to the neighbour all but the limits for a guest that no fault hits."""
+        """Require `objectives` of the neighbouring guest, but not those of a bystander."""
         for objective in objectives:
             spared = getattr(objective, "name", "").endswith((".bystander", "unaffected"))
             if self._neighbour and not spared:
                 self._neighbour.require(objective, from_now=from_now)
 
     def wait_until_answered(self, *, within: timedelta | None = None) -> None:
-        """Wait for the neighbour, if there is one."""
+        """Wait until the neighbouring guest answers, if there is one."""
         if self._neighbour:
             self._neighbour.wait_until_answered(within=within)
 

@@ -120,7 +120,7 @@ class Journals(Observer):
         self._read(node)
 
     def _can_be_left(self, node: Node) -> bool:
-        """Return whether the node was off from the first fault to the end, and need not return."""
+        """Return whether the journal of `node` may stay unread: it is off since the first fault."""
         record = self._timeline.record()
         if not away(record, node.name):
             return False

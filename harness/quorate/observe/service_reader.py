@@ -24,7 +24,7 @@ class ServiceReader:
         self.terms = service.terms()
 
     def read_until(self, end: threading.Event) -> None:
-        """Read and note each result, until `end` is set."""
+        """Read the service again and again, and note each result, until `end` is set."""
         try:
             while not end.is_set():
                 self._guest.note_service(self._read_once())
@@ -35,7 +35,7 @@ class ServiceReader:
             self._reading.close()
 
     def keep_open(self) -> None:
-        """Let the second client open what its service keeps open.
+        """Open a second client of the service, whose connection or file stays open in the test.
 
         Raises:
             ClusterError: the server does not allow that.
