@@ -190,7 +190,7 @@ class Outlook:
         )
 
     def _is_left_alone(self, status: ClusterStatus, view: Pacemaker) -> bool:
-        """Return whether nothing is under way, but for the boot of a node."""
+        """Return whether nothing is under way in the cluster, but for the boot of a node."""
         losses_s = (f.at_s for f in self._timeline.of(FaultInjecting) if f.may_be_fenced)
         noticed_s = max(losses_s, default=-inf) + self._topology.timers.membership_s
         if lab_time.now_s() < noticed_s or standstill.is_acting(view):

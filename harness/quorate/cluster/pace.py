@@ -21,7 +21,7 @@ class Pace:
         self._down: set[str] = set()
 
     def hear(self, event: Event) -> None:
-        """Take note of an event of the timeline."""
+        """Note the time of `event` if it shows a change in the cluster."""
         if isinstance(event, Read) and event.problem:
             self._down.add(event.guest)
         elif isinstance(event, Read) and event.guest in self._down:

@@ -51,7 +51,7 @@ class _Resyncs:
         self._raised: list[Volume] = []
 
     def look(self, status: ClusterStatus) -> None:
-        """Measure each slow resync on its target, and raise the rate of one that is proved."""
+        """Measure each slow resync in `status`, and raise its rate if that holds it back."""
         slow = {
             name: volume
             for name, volume in self._topology.disks.items()
@@ -72,7 +72,7 @@ class _Resyncs:
                     self._raise_if_throttled(volume, now_s, int(left_kib))
 
     def restore(self) -> None:
-        """Set the rates of the files again."""
+        """Give each resync that was sped up the rate of DRBD's files again."""
         for volume in self._raised:
             self._set_floor(volume, self._floor_kib(volume))
 

@@ -39,7 +39,10 @@ def is_copying(status: ClusterStatus, topology: Topology) -> bool:
 
 
 def dc_is_idle(target: Target, view: Pacemaker) -> bool:
-    """Ask the DC. A view shows no action that is planned, or that is not recorded as pending."""
+    """Return whether the DC in `view` says that it has nothing left to do.
+
+    A view shows no action that is planned, or that is not recorded as pending.
+    """
     with suppress(Unreachable):
         if dc := target.topology.nodes.get(view.dc or ""):
             return target.shell.run(dc, IS_IDLE.format(dc=dc)).ok
