@@ -85,16 +85,16 @@ def writes_at_stake(record: Record) -> Iterator[Doubt]:
 def _doubts_about_store(record: Record, store: str) -> Iterator[Doubt]:
     """Yield why a lost write of `store` might not have been detected."""
     if record.faults:
-        yield from _at_fault(record, store, record.faults[0].at_s)
+        yield from _too_little_at_first_fault(record, store, record.faults[0].at_s)
     for later in (fault for fault in record.faults[1:] if fault.may_be_fenced):
-        yield from _idle(record, store, later.at_s)
+        yield from _idle_at_later_fault(record, store, later.at_s)
     if numbers := unrecorded_writes(record, store):
         yield unseen.unrecorded_writes(store, value=len(numbers))
     elif numbers := skipped_writes(record, store):
         yield unseen.skipped_writes(store, value=len(numbers))
 
 
-def _at_fault(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
+def _too_little_at_first_fault(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
     """Yield why too little was at stake in a store when the first fault came."""
     taken = acknowledgements(record, store, fault_s)
     patience = terms_of(record, store).patience
@@ -112,7 +112,7 @@ def _at_fault(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
         yield unseen.slow_writes(store, value=usual_s, limit=slowest_s)
 
 
-def _idle(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
+def _idle_at_later_fault(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
     """Yield if no write was at stake at a later fault, unless an earlier one had the store out."""
     before = [write.acknowledged_s for write in writes_to(record, store) if write.at_s <= fault_s]
     last_s = max(filter(None, before), default=fault_s)

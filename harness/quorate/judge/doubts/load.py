@@ -76,7 +76,7 @@ def too_busy(
 
 
 def _not_made_up(load: HostLoad, share: float) -> float:
-    """Return a share of the CPUs that others took, as far as the clock did not slow down for it."""
+    """Return the part of others' CPU `share` for which the lab's clock did not slow down."""
     return min(share, load.clock.missed) if load.clock else share
 
 

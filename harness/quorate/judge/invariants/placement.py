@@ -190,7 +190,7 @@ def _outvotes(record: Record, line: JournalLine, lost: Life) -> bool:
 def _breach(
     record: Record, guest: str, process: GuestProcess, without: Stretch
 ) -> Iterator[tuple[Finding, bool]]:
-    """Yield what a process did without quorum, unless the clocks leave a doubt.
+    """Yield the findings about a `process` of `guest` that ran in a period `without` quorum.
 
     The process is known by the agent's reading of the node's clock, quorum by the journal's. An own
     VM has more time only for a stop that Pacemaker has begun.

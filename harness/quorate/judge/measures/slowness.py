@@ -31,11 +31,11 @@ def slowness(record: Record, since_s: float | None = None, until_s: float | None
     begin_s = fault_s if since_s is None else since_s
     end_s = recovered_s if until_s is None else until_s
     loads = [load for load in record.of(HostLoad) if begin_s <= load.at_s <= end_s]
-    taken = fmean(map(_taken, loads)) if loads else 0.0
+    taken = fmean(map(_share_taken_by_others, loads)) if loads else 0.0
     return max(1.0, needed_cpu_share(record, begin_s, end_s) / (1 - min(0.9, taken)))
 
 
-def _taken(load: HostLoad) -> float:
+def _share_taken_by_others(load: HostLoad) -> float:
     """Return the share of this machine that others took from the lab.
 
     Other labs count only as far as a node had to wait: a large machine has processors for all.
