@@ -19,7 +19,7 @@ class Where(StrEnum):
 
 
 def where(labs: Path) -> Where:
-    """Return the place, for an installed Quorate with this folder of labs.
+    """Return whether the lab runs on this machine or in the Debian tree, for the folder `labs`.
 
     Raises:
         InputError: QUORATE_TREE has an unknown value.

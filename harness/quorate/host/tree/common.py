@@ -57,7 +57,7 @@ class Meter:
 
 @contextmanager
 def alone(tree: Path) -> Iterator[None]:
-    """Let one process at a time change a tree. Another one waits."""
+    """Hold a lock on `tree` for the body, so that only one process changes it at a time."""
     if os.geteuid():
         raise TreeError("only root can build or change the Debian tree; type the same with sudo")
     tree.parent.mkdir(parents=True, exist_ok=True)

@@ -27,7 +27,7 @@ def tree_of(venv: Path) -> Path | None:
 
 
 def make(tree: Path, venv: Path) -> None:
-    """Make the environment anew.
+    """Make the Python environment `venv` anew, inside the Debian `tree`.
 
     Raises:
         TreeError: Python failed.
