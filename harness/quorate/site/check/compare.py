@@ -210,7 +210,7 @@ def _split(ours: Checked, theirs: Checked) -> tuple[list[BrokenRule], list[Broke
 
 
 def _keys(checked: Checked) -> Callable[[BrokenRule, Spot], tuple[str, str]]:
-    """Return what makes a finding the same one. Its text may name a file of its own version."""
+    """Return a function that gives a finding its key, the same in both versions of the files."""
     names = sorted({source.name for source in checked.site.files.sources}, reverse=True)
     file = re.compile(rf"(?<!\S)(?:{'|'.join(map(re.escape, names))})(?::\d+)?(?!\w)")
     return lambda finding, remark: (finding.rule.name, file.sub("FILE", remark.text))
@@ -282,7 +282,7 @@ def _unknown_room(worse: list[Worse]) -> Iterator[str]:
 
 
 def _suffers(forecast: Forecast, fate: Fate, was: Fate | None, migrated: set[str]) -> bool:
-    """Return whether a fate is worse. That a resource has another home is not."""
+    """Return whether a resource's `fate` is worse than it `was`. Another home is not worse."""
     if was is None:
         return fate.what == "down" and forecast.event != "quorum"
     if was.what in ("down", fate.what):
