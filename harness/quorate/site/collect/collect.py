@@ -137,7 +137,7 @@ def fetch(hosts: Iterable[str], login: Login, since: str | None = None) -> list[
 
 
 def _run_probes(visits: list[Visit], login: Login, until_s: float) -> None:
-    """Make the second visit, and add its answers to the files of `visits`."""
+    """Log in a second time to ask the running nodes, and add the answers to `visits`."""
     site = Site(as_files(visits, ""))
     members = {running.host: node for node, running in site.running.items()}
     asked = [visit for visit in visits if visit.node in members]

@@ -118,7 +118,7 @@ class Account:
             self._worked = [Question(*question) for question in worked]
 
     def answers(self, questions: list[Question], ask: Ask) -> dict[Question, Result]:
-        """Ask `questions` until the first failure. That stands for those which are left out."""
+        """Return the result of each of `questions`. The first failure stands for the rest."""
         results = self._log_in(questions, ask)
         self._save(self._failures, results)
         failures = {failure.question: failure for failure in self._failures}
