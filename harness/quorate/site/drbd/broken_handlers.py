@@ -27,50 +27,56 @@ class BrokenHandler(NamedTuple):
 
 @once
 def every(site: Site) -> list[BrokenHandler]:
-    """Return each program once for each node."""
-    found = [
+    """Return each handler of `site` that a node cannot run, once for each node and program."""
+    broken = [
         BrokenHandler(place, site.owner_of(source.name), line[0], "cannot be run")
         for source in site.files.of("missing")
         for place, line in source.matches(".+")
     ]
     calls = {link.word("fence-peer"): link for link in replication.links(site) if link.fences}
     for link in calls.values():
-        found += (*_damaged(site, link), *_absent(site, link))
-    return [*{(one.node, one.program): one for one in reversed(found)}.values()]
+        broken += (*_damaged_copies(site, link), *_missing_wrappers(site, link))
+    return [*{(handler.node, handler.program): handler for handler in reversed(broken)}.values()]
 
 
 def can_run(site: Site, program: str, node: str) -> bool:
     """Return whether nothing shows that `node` cannot run `program`."""
-    return not any(one.program == program and one.node in ("", node) for one in every(site))
+    return not any(
+        handler.program == program and handler.node in ("", node) for handler in every(site)
+    )
 
 
-def _damaged(site: Site, link: Options) -> Iterator[BrokenHandler]:
+def _damaged_copies(site: Site, link: Options) -> Iterator[BrokenHandler]:
+    """Yield each copy of the handler of `link` that is empty, cut off or a text of Windows."""
     program, files = link.word("fence-peer"), site.files
     skipped = (name for names in files.skipped.values() for name in names)
     alike = (name for name in skipped if PurePosixPath(name).name == PurePosixPath(program).name)
-    whys = {name: "is empty" for name in alike if name not in files.digests}
+    reasons = {name: "is empty" for name in alike if name not in files.digests}
     refused = {remark.place.file for remark in files.encodings}
     for copy in installed_wrappers.copies(site, link):
         if copy.name in refused:
-            whys[copy.name] = "was saved as a text of Windows"
+            reasons[copy.name] = "was saved as a text of Windows"
         elif not (installed_wrappers.faulty_release(copy) or END.search(copy.text)):
-            whys[copy.name] = "is cut off"
-    for name, why in whys.items():
+            reasons[copy.name] = "is cut off"
+    for name, why in reasons.items():
         yield BrokenHandler(Place(name), site.owner_of(name), program, why)
 
 
-def _absent(site: Site, link: Options) -> Iterator[BrokenHandler]:
-    """Yield the nodes whose folder lacks the wrapper, if it is one that would have it."""
+def _missing_wrappers(site: Site, link: Options) -> Iterator[BrokenHandler]:
+    """Yield each node of `link` whose files should have the fence-peer wrapper, and lack it."""
     if not installed_wrappers.is_called(site, link):
         return
     program = link.word("fence-peer")
     owners = {site.owner_of(copy.name) for copy in installed_wrappers.copies(site, link)}
-    folders = {site.owner_of(one.place.file) for one in site.drbd_copies if one.name == link.name}
+    folders = {
+        site.owner_of(copy.place.file) for copy in site.drbd_copies if copy.name == link.name
+    }
     hosts = [replication.hosts_by_node(site, drbd) for drbd in site.drbds if drbd.name == link.name]
-    for node in (node for own in hosts for node, host in own.items() if host in link.hosts):
+    nodes = [node for by_node in hosts for node, host in by_node.items() if host in link.hosts]
+    for node in nodes:
         if node in site.running:
-            own = site.running[node].lines("own-handlers", f"{re.escape(program)}$")
-            is_expected = not any(own)
+            listed = site.running[node].lines("own-handlers", f"{re.escape(program)}$")
+            is_expected = not any(listed)
         else:
             is_expected = bool(owners) and node in folders
         if is_expected and not owners & {node, ""}:

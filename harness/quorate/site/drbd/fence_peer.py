@@ -11,7 +11,7 @@ TEMPLATE = FIXTURES / "stack" / "templates" / "fence-peer.sh.j2"
 
 @cache
 def wrapper(timeout_s: int) -> str:
-    """Return the script. A promotion waits for it for at most `timeout_s`."""
+    """Return the text of the fence-peer wrapper. A promotion waits for it at most `timeout_s`."""
     template = Environment(undefined=StrictUndefined).from_string(TEMPLATE.read_text("utf-8"))
     plan = {"drbd": {"fence_peer_timeout_s": timeout_s}}
     return str(template.render(plan=plan, timings={"agent_scale": 1}, any_cluster=True))

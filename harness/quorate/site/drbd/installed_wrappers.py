@@ -14,18 +14,18 @@ FIRST_SOUND = 5
 
 
 def copies(site: Site, link: Options, hook: str = "fence-peer") -> list[Source]:
-    """Return the copies that have the name of a handler's program."""
+    """Return the wrapper's copies in `site` that are named as the program for `hook` of `link`."""
     name = PurePosixPath(link.word(hook)).name
     return [copy for copy in site.files.of("wrapper") if PurePosixPath(copy.name).name == name]
 
 
 def is_called(site: Site, link: Options, hook: str = "fence-peer") -> bool:
-    """Return whether a handler is the wrapper. Without its file, the path decides."""
+    """Return whether `hook` of `link` calls the wrapper. Without its file, the path decides."""
     return link.fences and (link.word(hook) == PATH or bool(copies(site, link, hook)))
 
 
 def faulty_release(copy: Source) -> str:
-    """Return the releases that a faulty copy can be from, or "" for a sound copy."""
+    """Return the releases that a faulty `copy` of the wrapper can be from; "" if it is sound."""
     if revision := _revision(copy):
         return "" if revision >= FIRST_SOUND else "0.4.0 to 0.8.0"
     if "lift_stale_ban" in copy.text:
@@ -34,9 +34,9 @@ def faulty_release(copy: Source) -> str:
 
 
 def _revision(copy: Source) -> int:
-    """Return the revision that a copy states. Up to 0.3.0 none did: return 0."""
-    found = re.search(r"^# .*, revision (\d{1,9})\.$", copy.text, re.MULTILINE)
-    return int(found[1]) if found else 0
+    """Return the revision that `copy` states, or 0: up to 0.3.0, none stated one."""
+    match = re.search(r"^# .*, revision (\d{1,9})\.$", copy.text, re.MULTILINE)
+    return int(match[1]) if match else 0
 
 
 def needs_quorum_on(site: Site, link: Options, host: str) -> bool:

@@ -15,50 +15,55 @@ from quorate.survival.drbd_quorum import Reach, lack_of_drbd_quorum, replicas_ne
 
 
 def hosts_by_node(site: Site, drbd: Drbd) -> dict[str, str]:
-    """Return DRBD's name for each member; nothing if the names do not fit together."""
-    return _by_node((*site.nodes,), (*drbd.hosts,))
+    """Return the host name in `drbd` for each member; nothing if the names do not fit together."""
+    return _match_names((*site.nodes,), (*drbd.hosts,))
 
 
 @lru_cache(maxsize=256)
-def _by_node(nodes: tuple[str, ...], hosts: tuple[str, ...]) -> dict[str, str]:
-    found = {node: host for node in nodes if (host := node_named(node, hosts))}
-    found = {node: host for node, host in found.items() if node_named(host, nodes) == node}
-    return found if len(found) > 1 else {}
+def _match_names(nodes: tuple[str, ...], hosts: tuple[str, ...]) -> dict[str, str]:
+    """Return the one of `hosts` that each of `nodes` means; nothing if fewer than two fit."""
+    matches = {}
+    for node in nodes:
+        host = node_named(node, hosts)
+        if host and node_named(host, nodes) == node:
+            matches[node] = host
+    return matches if len(matches) > 1 else {}
 
 
 def data_hosts(site: Site, drbd: Drbd) -> list[str]:
-    """Return the hosts that may take over: no tiebreaker, and no replica outside the cluster."""
+    """Return the hosts of `drbd` that may take over: no tiebreaker, none outside the cluster."""
     hosts = [*hosts_by_node(site, drbd).values()]
     if not hosts or not (site.cib.nodes or len(site.corosync.nodes) == len(site.nodes)):
         # No file lists the members. A distant replica is the one that is not fenced or waited for.
-        near = [one for one in drbd.connections if one.fences] or drbd.connections
-        near = [one for one in near if not one.is_asynchronous] or near
-        hosts = [host for host in drbd.hosts if any(host in one.hosts for one in near)]
+        near = [link for link in drbd.connections if link.fences] or drbd.connections
+        near = [link for link in near if not link.is_asynchronous] or near
+        hosts = [host for host in drbd.hosts if any(host in link.hosts for link in near)]
     return [host for host in hosts if host not in drbd.diskless]
 
 
 @once
-def _links(site: Site) -> dict[Drbd, list[Options]]:
-    found: dict[Drbd, list[Options]] = {}
+def _data_links(site: Site) -> dict[Drbd, list[Options]]:
+    """Return the connections between the data hosts of each DRBD resource."""
+    by_drbd: dict[Drbd, list[Options]] = {}
     for drbd in site.drbds:
         hosts = {*data_hosts(site, drbd)}
         if drbd.section["stacked-on-top-of"]:  # its peer is another site
-            found[drbd] = []
+            by_drbd[drbd] = []
         elif drbd.connections:
-            found[drbd] = [one for one in drbd.connections if {*one.hosts} <= hosts]
+            by_drbd[drbd] = [link for link in drbd.connections if {*link.hosts} <= hosts]
         else:
-            found[drbd] = [drbd]
-    return found
+            by_drbd[drbd] = [drbd]
+    return by_drbd
 
 
 def links(site: Site, *drbds: Drbd) -> list[Options]:
-    """Return the connections between data hosts: of some resources, or else of all."""
-    return [link for drbd in drbds or site.drbds for link in _links(site)[drbd]]
+    """Return the connections between data hosts: of `drbds`, or else of all resources."""
+    return [link for drbd in drbds or site.drbds for link in _data_links(site)[drbd]]
 
 
 def resources_with_links(site: Site) -> list[tuple[Drbd, Options]]:
-    """Return each connection between data hosts, after its resource."""
-    return [(drbd, link) for drbd in site.drbds for link in _links(site)[drbd]]
+    """Return a pair of resource and connection for each connection between data hosts."""
+    return [(drbd, link) for drbd in site.drbds for link in _data_links(site)[drbd]]
 
 
 def id_in_cib(site: Site, name: str) -> str:
@@ -68,7 +73,7 @@ def id_in_cib(site: Site, name: str) -> str:
 
 
 def is_version_9(site: Site, drbd: Drbd) -> bool:
-    """Return whether a resource runs on DRBD 9: by the loaded module, or else by its syntax."""
+    """Return whether `drbd` runs on DRBD 9: by the loaded module, or else by its syntax."""
     loaded = versions.drbd(site)
     return loaded >= (9,) if loaded else drbd.is_version_9
 
@@ -95,66 +100,82 @@ def other_spellings(site: Site, drbd: Drbd) -> dict[str, str]:
 
 @once
 def loaded(site: Site) -> dict[str, dict[str, drbd_show.LoadedResource]]:
-    """Return the resources in the kernel of each node that was read."""
-    shown = {node: own.outputs.get("drbdsetup-show") for node, own in site.running.items()}
+    """Return the DRBD resources in the kernel of each collected node, by node and by name."""
+    shown = {node: running.outputs.get("drbdsetup-show") for node, running in site.running.items()}
     return {node: drbd_show.resources(source) for node, source in shown.items() if source}
 
 
 def file_on(site: Site, name: str, node: str) -> Drbd | None:
-    """Return a resource as the files of a node that was read have it."""
-    own = (one for one in site.drbd_copies if one.name == name and node in site.running)
-    return next((one for one in own if one.place.file.startswith(site.running[node].folder)), None)
+    """Return the DRBD resource `name` as the collected files of `node` have it, or None."""
+    if node not in site.running:
+        return None
+    for copy in site.drbd_copies:
+        if copy.name == name and copy.place.file.startswith(site.running[node].folder):
+            return copy
+    return None
 
 
 def in_effect(site: Site, options: Options, node: str) -> Options:
-    """Return options as a node works with them now.
+    """Return `options` as `node` works with them now.
 
     The kernel keeps what it has loaded. A handler is looked up in the node's file at each call.
     """
     resource = loaded(site).get(node, {}).get(options.name)
     if not resource:
         return options
-    values = {
-        name: each[0].entry
-        for name, each in resource.options.items()
-        if len({one.entry.value for one in each}) == 1
-    }
-    if (own := file_on(site, options.name, node)) and not own.all("fence-peer", "outdate-peer"):
-        values |= {name: own[name] for name in ("fence-peer", "outdate-peer")}
+    values = {}
+    for name, occurrences in resource.options.items():
+        is_same_everywhere = len({option.entry.value for option in occurrences}) == 1
+        if is_same_everywhere:
+            values[name] = occurrences[0].entry
+    if (in_file := file_on(site, options.name, node)) and not in_file.all(
+        "fence-peer", "outdate-peer"
+    ):
+        values |= {name: in_file[name] for name in ("fence-peer", "outdate-peer")}
     return options.with_values(values)
 
 
 def disk_moves(site: Site, replica: Resource) -> bool:
-    """Return whether one copy moves between the nodes: on shared storage, or on another replica."""
+    """Return whether a copy of `replica` moves between nodes: on shared storage, or stacked."""
     if drbd := site.drbd_of(replica):
         return bool(drbd.section["floating"] or drbd.section["stacked-on-top-of"])
     return any(not link.follower.promoted for link in site.constraints.colocations.of(replica.id))
 
 
 def peers(drbd: Drbd, host: str) -> set[str]:
-    """Return the hosts that one has a connection to."""
-    return {end for one in drbd.connections if host in one.hosts for end in one.hosts} - {host}
+    """Return the hosts of `drbd` that `host` has a connection to."""
+    return {end for link in drbd.connections if host in link.hosts for end in link.hosts} - {host}
 
 
 def has_quorum_rule(drbd: Drbd) -> bool:
-    """Return whether two parts of a resource can never both have DRBD's quorum."""
+    """Return whether two parts of `drbd` can never both have DRBD's quorum."""
     voters = len({*drbd.hosts} - drbd.diskless) or 2
-    own = [one for host, one in drbd.on.items() if host not in drbd.diskless] or [drbd]
-    is_majority = (2 * replicas_needed(one.word("quorum"), voters) > voters for one in own)
-    return sum(is_majority) >= min(2, len(own))
+    host_options = [options for host, options in drbd.on.items() if host not in drbd.diskless] or [
+        drbd
+    ]
+    is_majority = (
+        2 * replicas_needed(options.word("quorum"), voters) > voters for options in host_options
+    )
+    return sum(is_majority) >= min(2, len(host_options))
 
 
-def lacks_quorum(drbd: Drbd, host: str, lost: set[str], own: Options | None = None) -> str:
-    """Return why a host has no quorum after others were lost, or "". `own` are its options."""
-    own, disks, clients = own or drbd.on[host], {*drbd.hosts} - drbd.diskless, drbd.diskless
+def lacks_quorum(drbd: Drbd, host: str, lost: set[str], options: Options | None = None) -> str:
+    """Return why `host` has no DRBD quorum without the hosts `lost`, or "".
+
+    `options` take the place of those in the files.
+    """
+    options = options or drbd.on[host]
+    disks, clients = set(drbd.hosts) - drbd.diskless, drbd.diskless
     reached = {host, *peers(drbd, host)} - lost
     reach = Reach(len(disks), len(reached & disks), len(clients), len(reached & clients))
-    return lack_of_drbd_quorum(reach, own.word("quorum"), own.word("quorum-minimum-redundancy"))
+    return lack_of_drbd_quorum(
+        reach, options.word("quorum"), options.word("quorum-minimum-redundancy")
+    )
 
 
 def handler_of(site: Site, link: Options, node: str = "") -> Handler:
-    """Return the fence-peer handler of a connection: on a node, or else with the oldest tools."""
-    drbd = next((one for one in site.drbds if one.name == link.name), None)
+    """Return the fence-peer handler of `link`: on `node`, or else with the oldest drbd-utils."""
+    drbd = next((resource for resource in site.drbds if resource.name == link.name), None)
     return Handler(
         link.handler.value if link.fences else "",
         is_wrapper=installed_wrappers.is_called(site, link),
@@ -165,16 +186,17 @@ def handler_of(site: Site, link: Options, node: str = "") -> Handler:
 
 
 def lacks_clone(site: Site, link: Options) -> bool:
-    """Return whether the handler of a connection looks in vain for its resource in the CIB."""
+    """Return whether the fence-peer handler of `link` looks in vain for its resource in the CIB."""
     command = link.handler.value if link.fences and site.cib.whole else ""
     asks_cib = "crm-fence-peer" in command or (command and installed_wrappers.is_called(site, link))
-    is_told = "master-id" in command or " -i " in command
-    return bool(asks_cib) and not is_told and link.name not in _in_cib(site)
+    has_master_id = "master-id" in command or " -i " in command
+    return bool(asks_cib) and not has_master_id and link.name not in _drbd_names_in_cib(site)
 
 
 @once
-def _in_cib(site: Site) -> set[str]:
-    return {one.param("drbd_resource") for one in site.replicas}
+def _drbd_names_in_cib(site: Site) -> set[str]:
+    """Return the names of the DRBD resources that Pacemaker manages."""
+    return {replica.param("drbd_resource") for replica in site.replicas}
 
 
 def misreads_cib(site: Site, link: Options) -> bool:

@@ -12,16 +12,20 @@ KIB = {"": 1, "k": 1, "m": 2**10, "g": 2**20}
 
 def floor_kib(c_min_rate: str) -> int:
     """Return a value of `c-min-rate` in KiB a second. With 0, DRBD does not throttle."""
-    found = re.match(r"(\d+)([kmg]?)", c_min_rate.lower() or str(DEFAULT_KIB))
-    return score(found[1]) * KIB[found[2]] if found else 0
+    amount = re.match(r"(\d+)([kmg]?)", c_min_rate.lower() or str(DEFAULT_KIB))
+    return score(amount[1]) * KIB[amount[2]] if amount else 0
 
 
 def floor_of(site: Site, replica: Resource) -> int:
-    """Return that of a resource of Pacemaker; DRBD's default if the files do not have it."""
+    """Return `c-min-rate` of `replica` in KiB a second; DRBD's default if no file has it."""
     drbd = site.drbd_of(replica)
-    return floor_kib([*replication.links(site, drbd), drbd][0]["c-min-rate"].value if drbd else "")
+    if not drbd:
+        return DEFAULT_KIB
+    links = replication.links(site, drbd)
+    options = links[0] if links else drbd
+    return floor_kib(options["c-min-rate"].value)
 
 
 def is_slow(kib: int) -> bool:
-    """Return whether a real disk would need days at that rate."""
+    """Return whether the resync of a real disk would need days at `kib` KiB a second."""
     return 0 < kib < SLOW_BELOW_KIB

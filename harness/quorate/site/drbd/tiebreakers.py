@@ -8,7 +8,7 @@ from quorate.site.site import Site
 
 
 def outside_pacemaker(site: Site, replica: Resource, drbd: Drbd) -> list[str]:
-    """Return the tiebreakers from which a replica is banned, or for which its clone has no copy."""
+    """Return the diskless nodes that ban `replica`, or for which its clone has no copy."""
     hosts = replication.hosts_by_node(site, drbd)
     with_disk = sum(host not in drbd.diskless for host in hosts.values())
     has_no_copy = 0 < replica.meta["clone-max"].number <= with_disk
@@ -17,25 +17,25 @@ def outside_pacemaker(site: Site, replica: Resource, drbd: Drbd) -> list[str]:
 
 
 def every(site: Site) -> set[str]:
-    """Return the nodes that are such a tiebreaker for any resource."""
-    return {node for one, drbd in site.managed for node in outside_pacemaker(site, one, drbd)}
+    """Return the diskless nodes on which Pacemaker does not bring up some DRBD resource."""
+    return {
+        node for replica, drbd in site.managed for node in outside_pacemaker(site, replica, drbd)
+    }
 
 
 def units_of(site: Site) -> list[str]:
-    """Return the units that can bring a tiebreaker up, beside drbd.service."""
-    own = [
-        f"drbd@{one.name}.{end}"
-        for one in site.drbds
-        if one.diskless
-        for end in ("target", "service")
-    ]
-    return [*own, "linstor-satellite.service"] if own else []
+    """Return the systemd units that can bring up a tiebreaker of `site`, beside drbd.service."""
+    units = []
+    for drbd in site.drbds:
+        if drbd.diskless:
+            units += [f"drbd@{drbd.name}.target", f"drbd@{drbd.name}.service"]
+    return [*units, "linstor-satellite.service"] if units else []
 
 
 def starts_at_boot(site: Site, drbd: Drbd, node: str) -> bool:
-    """Return whether a node is known to bring a resource up by itself."""
-    shown = (one for one in site.files.of("units") if site.owner_of(one.name) == node)
-    blocks = (block.split() for one in shown for block in one.text.split("\n\n"))
+    """Return whether `node` is known to bring up `drbd` at a boot, without Pacemaker."""
+    shown = (source for source in site.files.of("units") if site.owner_of(source.name) == node)
+    blocks = (block.split() for source in shown for block in source.text.split("\n\n"))
     if any({"Id=drbd.service", "UnitFileState=enabled"} <= {*block} for block in blocks):
         return True
     known = site.running[node].units if node in site.running else {}
