@@ -5,21 +5,21 @@ So no list of secrets has to be complete. Add a name here when Quorate begins to
 
 import re
 
-OF_PACEMAKER = """no-quorum-policy stonith-action fencing-action placement-strategy dc-version
+PACEMAKER_NAMES = """no-quorum-policy stonith-action fencing-action placement-strategy dc-version
     cluster-infrastructure cluster-name last-lrm-refresh node-health-strategy fence-reaction
     fencing-reaction target-role role requires provides multiple-active on-fail interval-origin
     restart-type container-attribute-target remote-node remote-addr resource-stickiness priority
     default-resource-stickiness migration-threshold shutdown terminate"""
-OF_DEVICES = """ip ipaddr ipport udpport port plug hostname hostlist login username userid action
+DEVICE_NAMES = """ip ipaddr ipport udpport port plug hostname hostlist login username userid action
     devices sbd_device target managed systems_uri suborg switch method privlvl cipher auth
     snmp_version snmp_sec_level cmd_prompt command_prompt multicast_address ip_family domain uuid
     delay power_wait"""
-OF_STORAGE = """drbd_resource drbdconf adjust_master_score attr_name_prefix device directory fstype
-    options run_fsck force_unmount force_clones vgname volgrpname lvname vg_access_mode
+STORAGE_NAMES = """drbd_resource drbdconf adjust_master_score attr_name_prefix device directory
+    fstype options run_fsck force_unmount force_clones vgname volgrpname lvname vg_access_mode
     activation_mode raiddev md_dev crypt_dev encrypted_dev pool portal iqn target_iqn path link
     nfs_shared_infodir clientspec fsid daemon remove_master_score_if_peer_primary
     ignore_missing_notifications unfence_if_all_uptodate"""
-OF_SERVICES = """config xmfile hypervisor migration_transport migrate_options force_stop
+SERVICE_NAMES = """config xmfile hypervisor migration_transport migrate_options force_stop
     migration_network_suffix shutdown_timeout stop_timeout stop_escalate nic cidr_netmask ipv6addr
     lvs_support interface bond name host_list dampen multiplier attempts timeout failure_score
     repeat_count repeat_interval server configfile conffile extraconf config_dir named_config
@@ -27,7 +27,7 @@ OF_SERVICES = """config xmfile hypervisor migration_transport migrate_options fo
     datadir start_opts rep_mode node_list user group system_user pid pidfile identity_file key_file
     allow_stonith_disabled autoset_utilization_hv_memory monitor_scripts"""
 NAMES = frozenset(
-    f"{OF_PACEMAKER} {OF_DEVICES} {OF_STORAGE} {OF_SERVICES}".replace("_", "-").split()
+    f"{PACEMAKER_NAMES} {DEVICE_NAMES} {STORAGE_NAMES} {SERVICE_NAMES}".replace("_", "-").split()
 )
 """The options and parameters that Quorate reads, and common ones whose change a gate must see."""
 MADE_BY_PACEMAKER = ("pcmk-", "#", "master-", "fail-count-", "last-failure-")
@@ -38,7 +38,7 @@ SHAPES = re.compile(
     rf"{AMOUNT}|{SWITCH}|{PATH}(/[\w.:+@-]*)*|\d{{1,3}}(\.\d{{1,3}}){{3}}([:/]\d{{1,5}})?|lrm://"
 )
 NUMERIC_SECRET = re.compile(r"(^|-)(pin|code|kg|otp)($|-)")
-OF_HANDLERS = re.compile(
+HANDLER_WORDS = re.compile(
     r"/[\w.+/-]+|--[a-z-]+=?|-[a-zA-Z]|[;&|<>]+|echo|[bos]|reboot|halt|poweroff|root|exit"
 )
 """The words that Quorate reads in a handler of DRBD, after its program."""

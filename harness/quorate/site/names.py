@@ -9,7 +9,7 @@ __all__ = ["QUOTES", "nearest", "node_named", "quotable"]
 
 
 def nearest(name: str, known: Iterable[str]) -> str:
-    """Return the known name of which one may be a misspelling, or ""."""
+    """Return the one of `known` of which `name` may be a misspelling, or ""."""
     close = get_close_matches(name[:80], [*known], cutoff=0.7)
-    swapped = [one for one in close if sorted(one) == sorted(name)]
+    swapped = [candidate for candidate in close if sorted(candidate) == sorted(name)]
     return next(iter(swapped or close), "")

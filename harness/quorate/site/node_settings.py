@@ -57,12 +57,12 @@ SETTINGS = {
 
 
 def units(site: Site, *names: str) -> Iterator[tuple[str, Values]]:
-    """Yield the properties of some services on each node, from the output of `systemctl show`."""
+    """Yield the name and properties of the systemd services `names`, once for each node."""
     for source in site.files.of("units"):
         blocks: list[list[Value]] = [[]]
-        for place, found in source.matches(r"(\w+)=(.*)|$"):
-            if found[0]:
-                blocks[-1].append(Value(found[1], found[2], place))
+        for place, line in source.matches(r"(\w+)=(.*)|$"):
+            if line[0]:
+                blocks[-1].append(Value(line[1], line[2], place))
             else:
                 blocks.append([])
         for unit in (Values(Place(source.name), block) for block in blocks):
@@ -73,31 +73,40 @@ def units(site: Site, *names: str) -> Iterator[tuple[str, Values]]:
 @once
 def by_node(site: Site) -> dict[str, dict[str, Value]]:
     """Return the known value of each setting by node. "" stands for all nodes."""
-    found: dict[str, dict[str, Value]] = {name: {} for name in SETTINGS}
-    for value in (*_unset(site), *_in_files(site), *_running(site)):
-        found[value.name][site.owner_of(value.place.file)] = value
-    return found
+    values: dict[str, dict[str, Value]] = {name: {} for name in SETTINGS}
+    for value in (*_default_start_delays(site), *_values_in_files(site), *_running_values(site)):
+        values[value.name][site.owner_of(value.place.file)] = value
+    return values
 
 
-def _unset(site: Site) -> Iterator[Value]:
-    """`collect` asks for the paths of the drop-ins, and fetches them."""
+def _default_start_delays(site: Site) -> Iterator[Value]:
+    """Yield a start delay of 0 for each node whose drop-ins of Corosync were collected.
+
+    `collect` asks for the paths of the drop-ins, and fetches them.
+    """
     for _, unit in units(site, "corosync"):
         if "DropInPaths" in unit:
             yield Value("start delay", "0", unit["DropInPaths"].place)
 
 
-def _in_files(site: Site) -> Iterator[Value]:
-    """The last file by name counts, but of tmpfiles the first."""
-    sources = sorted(site.files.of("setting"), key=lambda one: PurePosixPath(one.name).name)
+def _values_in_files(site: Site) -> Iterator[Value]:
+    """Yield each value that a file gives to a setting. The one that counts comes last.
+
+    The last file by name counts, but of tmpfiles the first.
+    """
+    sources = sorted(site.files.of("setting"), key=lambda source: PurePosixPath(source.name).name)
     for name, setting in SETTINGS.items():
-        for source in sources[:: -1 if name == "min_ttl_ms" else 1]:
-            lines = source.matches(setting.line) if re.search(setting.files, source.name) else ()
-            yield from (Value(name, line[1], place) for place, line in lines)
+        in_order = sources[::-1] if name == "min_ttl_ms" else sources
+        for source in in_order:
+            if re.search(setting.files, source.name):
+                for place, line in source.matches(setting.line):
+                    yield Value(name, line[1], place)
 
 
-def _running(site: Site) -> Iterator[Value]:
+def _running_values(site: Site) -> Iterator[Value]:
+    """Yield the values that the nodes run with, from `systemctl show` and from the kernel."""
     for unit, name in (("corosync", "OOMScoreAdjust"), ("pacemaker", "CPUWeight")):
-        yield from filter(None, (own[name] for _, own in units(site, unit)))
+        yield from filter(None, (properties[name] for _, properties in units(site, unit)))
     for source in site.files.of("kernel"):
         name = PurePosixPath(source.name).name
         yield from (Value(name, line[0], place) for place, line in source.matches(r"\d{1,9}$"))
@@ -105,26 +114,29 @@ def _running(site: Site) -> Iterator[Value]:
 
 def unknown(site: Site) -> dict[str, list[str]]:
     """Return the nodes of which no file shows a setting, by the rule that asks for it."""
-    lacking = {
-        SETTINGS[name].rule: [node for node in site.nodes if node not in known and "" not in known]
-        for name, known in by_node(site).items()
-    }
-    return {rule: nodes for rule, nodes in lacking.items() if nodes}
+    lacking = {}
+    for name, known in by_node(site).items():
+        nodes = [node for node in site.nodes if node not in known]
+        if nodes and "" not in known:
+            lacking[SETTINGS[name].rule] = nodes
+    return lacking
 
 
 def settings_of(site: Site) -> dict[str, int]:
     """Return the value of the worst node for each setting. An unknown one has the default."""
-    found, lacking = {}, unknown(site)
+    worst, lacking = {}, unknown(site)
     for name, known in by_node(site).items():
-        usual = USUAL_SLICE_MS if name == "sched_rr_timeslice_ms" else 0
+        default = USUAL_SLICE_MS if name == "sched_rr_timeslice_ms" else 0
         numbers = [value.number for value in known.values()]
-        numbers += [usual] if SETTINGS[name].rule in lacking or not numbers else []
-        found[name] = (max if usual or name == "OOMScoreAdjust" else min)(numbers)
-    return found
+        if SETTINGS[name].rule in lacking or not numbers:
+            numbers.append(default)
+        is_higher_worse = name in ("sched_rr_timeslice_ms", "OOMScoreAdjust")
+        worst[name] = max(numbers) if is_higher_worse else min(numbers)
+    return worst
 
 
 def is_setting(site: Site, name: str) -> bool:
-    """Return whether a file of `site` only serves `settings_of`."""
+    """Return whether the file `name` has only a setting of a node's system, such as a drop-in."""
     return any(source.name == name for source in site.files.of("setting", "kernel"))
 
 
@@ -134,7 +146,7 @@ def membership_s(site: Site) -> float:
 
 
 def start_delay_s(dropped_after_s: float) -> int:
-    """Return the start delay for a cluster that needs so long to drop a silent node."""
+    """Return the start delay for a cluster that drops a silent node after `dropped_after_s`."""
     return ceil(dropped_after_s) + 2
 
 
@@ -144,13 +156,16 @@ def drop_in(delay_s: int) -> str:
 
 
 def file_on(site: Site, node: str, path: str) -> Source | None:
-    """Return the copy of a drop-in or a handler that `node` has, or else one for all nodes.
+    """Return the copy of the drop-in or handler `path` on `node`, or else one for all nodes.
 
     A file of another kind is returned only if it is empty.
     """
-    ending = "/".join(PurePosixPath(path).parts[-2 if path.endswith(".conf") else -1 :])
+    depth = 2 if path.endswith(".conf") else 1  # a drop-in is known with its folder
+    ending = "/".join(PurePosixPath(path).parts[-depth:])
     skipped = (name for names in site.files.skipped.values() for name in names)
     empty = (Source(name, "", "") for name in skipped if name not in site.files.digests)
     copies = (*site.files.of("setting", "wrapper"), *empty)
-    own = {site.owner_of(one.name): one for one in copies if f"/{one.name}".endswith(f"/{ending}")}
-    return own.get(node) or own.get("")
+    by_owner = {
+        site.owner_of(copy.name): copy for copy in copies if f"/{copy.name}".endswith(f"/{ending}")
+    }
+    return by_owner.get(node) or by_owner.get("")

@@ -9,12 +9,16 @@ from quorate.site.site import Site
 
 
 def once[T](ask: Callable[[Site], T]) -> Callable[[Site], T]:
-    """Remember a function's result for each site. A program that failed is not run again."""
+    """Decorate `ask` so that it runs once for each site, also if its program fails."""
     answers = WeakKeyDictionary[Site, T]()
     failures = WeakKeyDictionary[Site, str]()
 
     @wraps(ask)
-    def asked(site: Site) -> T:
+    def cached(site: Site) -> T:
+        """Return the stored answer for `site`, or raise its stored failure.
+
+        Ask at the first call.
+        """
         if site in failures:
             raise tools.Failed(failures[site])
         if site not in answers:
@@ -25,4 +29,4 @@ def once[T](ask: Callable[[Site], T]) -> Callable[[Site], T]:
                 raise
         return answers[site]
 
-    return asked
+    return cached

@@ -31,12 +31,17 @@ JOURNAL = "MESSAGE PRIORITY SYSLOG_IDENTIFIER _TRANSPORT pacemaker corosync"
 
 
 def configuration(text: str) -> str:
-    """Return a file with what Quorate reads, and masks for the rest. No line moves."""
+    """Return the configuration `text` with a mask for all that Quorate does not read.
+
+    No line moves.
+    """
     if text.lstrip("\ufeff \r\n").startswith("<") or "<nvpair" in text:
-        text = METADATA.sub(lambda found: VALUES.sub(_blanked, found[0]), text)
-        return masked(without_unknown(QEMU_SECRET.sub(_blanked, FREE_TEXT.sub(_blanked, text))))
-    text = COMMENT.sub(lambda found: found[1] or f"# {MASK}", text)
-    return masked(HANDLER.sub(_without_arguments, text))
+        text = METADATA.sub(lambda match: VALUES.sub(_mask_group, match[0]), text)
+        return masked(
+            without_unknown(QEMU_SECRET.sub(_mask_group, FREE_TEXT.sub(_mask_group, text)))
+        )
+    text = COMMENT.sub(lambda match: match[1] or f"# {MASK}", text)
+    return masked(HANDLER.sub(_mask_handler_arguments, text))
 
 
 def with_numbered_secrets(text: str, masked_text: str, numbered: list[str]) -> str:
@@ -58,28 +63,31 @@ def with_numbered_secrets(text: str, masked_text: str, numbered: list[str]) -> s
     return SHARED_SECRET.sub(lambda line: line[0].replace(MASK, next(remaining, MASK)), masked_text)
 
 
-def _blanked(found: re.Match[str]) -> str:
-    """Mask the one group that has matched, and keep its line ends."""
-    begin, end = found.span(found.lastgroup or 0)
-    if not (own := found.string[begin:end]).strip():
-        return found[0]
-    lines = "\n" * own.count("\n")
-    return f"{found.string[found.start() : begin]}{MASK}{lines}{found.string[end : found.end()]}"
+def _mask_group(match: re.Match[str]) -> str:
+    """Return the text of `match` with a mask for its one matched group, whose line ends stay."""
+    begin, end = match.span(match.lastgroup or 0)
+    if not (content := match.string[begin:end]).strip():
+        return match[0]
+    lines = "\n" * content.count("\n")
+    return f"{match.string[match.start() : begin]}{MASK}{lines}{match.string[end : match.end()]}"
 
 
-def _without_arguments(found: re.Match[str]) -> str:
+def _mask_handler_arguments(handler: re.Match[str]) -> str:
+    """Return the line of a DRBD `handler` with a mask for each argument that may be a secret."""
+
     def mask_unread(word: re.Match[str]) -> str:
-        is_read = harmless.OF_HANDLERS.fullmatch(word[0]) or harmless.SHAPES.fullmatch(word[0])
+        """Return `word` if Quorate reads it or it is harmless, or else a mask."""
+        is_read = harmless.HANDLER_WORDS.fullmatch(word[0]) or harmless.SHAPES.fullmatch(word[0])
         return word[0] if is_read else MASK
 
-    if re.search(r"/crm-(un)?fence-peer[.\d]*\.sh$", found["program"]):
-        return found[0]
-    words = re.sub(r"(?<=\s)--[a-z-]+=|[;&|<>]+|[^\s;&|<>]+", mask_unread, found["words"])
-    return f'{found["hook"]}{found["program"]}{words}"'
+    if re.search(r"/crm-(un)?fence-peer[.\d]*\.sh$", handler["program"]):
+        return handler[0]
+    words = re.sub(r"(?<=\s)--[a-z-]+=|[;&|<>]+|[^\s;&|<>]+", mask_unread, handler["words"])
+    return f'{handler["hook"]}{handler["program"]}{words}"'
 
 
 def secrets_in(files: Iterable[str]) -> Secrets:
-    """Return the secrets of a node's files, as they are there. A log may quote each of them."""
+    """Return the secrets in the unmasked texts `files`. A log may quote each of them."""
     texts = [*files]
     names = (name for text in texts for name in re.findall(r' (?:id|uname|type)="([^"]*)', text))
     return Secrets(texts, " ".join((JOURNAL, *names)))
@@ -93,12 +101,13 @@ def log(text: str, *known: Secrets) -> str:
 
 
 def output(text: str, *known: Secrets) -> str:
-    """Return what any command has printed on a node. A journal in JSON stays JSON."""
+    """Return `text`, which a command has printed on a node, without secrets. JSON stays JSON."""
 
-    def in_json(found: re.Match[str]) -> str:
+    def in_json(string: re.Match[str]) -> str:
+        """Return a JSON `string` with its secrets masked."""
         with suppress(ValueError):
-            return json.dumps(log(json.loads(found[0]), *known))
-        return log(found[0], *known)
+            return json.dumps(log(json.loads(string[0]), *known))
+        return log(string[0], *known)
 
     if '"__CURSOR"' in text:
         return JSON_TEXT.sub(in_json, text)

@@ -16,30 +16,35 @@ class Code(str):
 
 
 def filled(remedy: str, names: Names) -> str:
-    """Return a remedy with the names that are known, and without sentences that do not apply."""
-    return " ".join(text for text, _ in _sentences(remedy, names))
+    """Return `remedy` with `names` filled in, and without the sentences that do not apply.
+
+    With `{"NODE": "east"}`, "Fence NODE." becomes "Fence east."
+    """
+    return " ".join(text for text, _ in _filled_sentences(remedy, names))
 
 
 def particular(remedy: str, names: Names) -> str:
-    """Return only the sentences that have one of the names."""
-    return " ".join(text for text, has_names in _sentences(remedy, names) if has_names)
+    """Return only those sentences of `remedy` into which one of `names` is filled."""
+    return " ".join(text for text, has_names in _filled_sentences(remedy, names) if has_names)
 
 
 def without(remedy: str, said: str) -> str:
-    """Return the sentences of `remedy` that are not in `said`."""
-    return " ".join(text for text, _ in _sentences(remedy, {}) if text not in said)
+    """Return the sentences of `remedy` that the text `said` does not have already."""
+    return " ".join(text for text, _ in _filled_sentences(remedy, {}) if text not in said)
 
 
-def _sentences(remedy: str, names: Names) -> Iterator[tuple[str, bool]]:
+def _filled_sentences(remedy: str, names: Names) -> Iterator[tuple[str, bool]]:
+    """Yield each sentence of `remedy` that applies, filled in, and whether it got a name."""
     words = re.compile(rf"\b(?:{'|'.join(names) or '(?!)'})\b")
-    for sentence in (found[0].strip() for found in SENTENCE.finditer(remedy)):
+    for match in SENTENCE.finditer(remedy):
+        sentence = match[0].strip()
         if all(names[word] is not None for word in words.findall(sentence)):
-            text = words.sub(lambda word: _written(word, names[word[0]] or ""), sentence)
+            text = words.sub(lambda word: _safe_replacement(word, names[word[0]] or ""), sentence)
             yield text, text != sentence
 
 
-def _written(word: re.Match[str], name: str) -> str:
-    """A name that cannot be written safely in its place stays a word in capitals."""
+def _safe_replacement(word: re.Match[str], name: str) -> str:
+    """Return `name`, quoted if need be, to replace `word`; or `word` if `name` is unsafe there."""
     if isinstance(name, Code) or HARMLESS.fullmatch(name):
         return name if "`" not in name else word[0]
     before = word.string[: word.start()]

@@ -76,7 +76,7 @@ SHORTEST = 4
 
 
 def shown(name: str, value: str) -> str:
-    """Return a value as far as it is known to be harmless. Of a command, that is the program."""
+    """Return `value` of the setting `name` as far as it is harmless, and a mask for the rest."""
     if re.search(SECRET, name.removeprefix("token"), re.IGNORECASE):
         return MASK
     if not value or HARMLESS.fullmatch(value.lower()):
@@ -88,13 +88,13 @@ def shown(name: str, value: str) -> str:
 
 
 def device(text: str) -> str:
-    """Return the device of a file system if it is a path, a label or a plain network share."""
+    """Return the device `text` if it is a path, a label or a plain network share; else a mask."""
     plain = r"(-[UL] ?|[A-Z]*(UUID|LABEL)=)?[\w.-]*|/\w[\w/.:+-]*|([\w.-]+:/(?!/)|//)[\w/.$-]*"
     return text if re.fullmatch(plain, text) else MASK
 
 
 def masked(text: str) -> str:
-    """Return a file without its secrets. Its syntax and its line numbers stay."""
+    """Return the file `text` with masks for its secrets. Its syntax and its line numbers stay."""
     text = PAIR.sub(lambda pair: _masked_pair(pair[0], _secret_of_pair(pair[0])), text)
     # A digest of the parameters can be cracked.
     text = re.sub(rf"(\sop-(?:restart-)?digest=){QUOTED}", rf'\1"{MASK}"', text)
@@ -118,6 +118,7 @@ def masked_log(text: str) -> str:
 
 
 def _masked_line(line: str) -> str:
+    """Return one `line` of a log with a mask for all that looks like a secret."""
     return STATED.sub(_without_secret, masked(ANYTHING.sub(rf"\1{MASK}", line)))
 
 
@@ -148,20 +149,22 @@ class Secrets:
         if not self._pieces:
             return line
         for pattern in PATTERNS:
-            line = pattern.sub(self._without_known, line)
+            line = pattern.sub(self._mask_if_known, line)
         return line
 
     def hide_known(self, text: str) -> str:
         """Return `text` with masks for those of these secrets that are no public word."""
         return self._anywhere.sub(MASK, text)
 
-    def _without_known(self, match: re.Match[str]) -> str:
+    def _mask_if_known(self, match: re.Match[str]) -> str:
+        """Return the text of `match`, masked if its group `secret` has a piece of these secrets."""
         is_known = self._pieces.intersection(PIECE.findall(match["secret"].lower()))
         return _without_secret(match) if is_known else match[0]
 
 
 @lru_cache(maxsize=4)
 def _words(text: str) -> frozenset[str]:
+    """Return the words of `text` in lower case, both with and without their punctuation."""
     return frozenset((*PIECE.findall(text.lower()), *re.findall(r"[^\W_]+", text.lower())))
 
 
@@ -182,6 +185,7 @@ def _secret_values(text: str) -> tuple[str, ...]:
 
 
 def _secret_of_pair(pair: str) -> re.Match[str] | None:
+    """Return the match of the value in the nvpair `pair`, if its name is that of a secret."""
     # The name of a node's score or failure ends with the id of a resource.
     name = rf"\sname=.(?!(master|fail-count|last-failure)-)([\w-]*{SECRET}|#digests-all)[\"']"
     if not re.search(name, pair, re.IGNORECASE):
@@ -199,6 +203,7 @@ def _unknown_value(pair: str, compared: Collection[str]) -> re.Match[str] | None
 
 
 def _masked_pair(pair: str, match: re.Match[str] | None) -> str:
+    """Return the nvpair `pair`, with a mask for its value if there is a `match` of that."""
     return _without_secret(match) if match else pair
 
 

@@ -30,9 +30,9 @@ class Failed(Exception):
 
 
 def find(name: str) -> str:
-    """Return the path of a program. Debian has them outside a user's PATH."""
-    if found := shutil.which(name) or shutil.which(name, path="/usr/sbin:/sbin"):
-        return found
+    """Return the path of the program `name`, also in /usr/sbin. Raise Failed if it is missing."""
+    if path := shutil.which(name) or shutil.which(name, path="/usr/sbin:/sbin"):
+        return path
     installer = next(filter(shutil.which, INSTALLERS), "apt-get")
     command = f"{installer} install {PACKAGES.get(name, INSTALLERS[installer])}"
     lack = f", so {WITHOUT[name]}" if name in WITHOUT else ""
@@ -41,9 +41,9 @@ def find(name: str) -> str:
 
 def crmsh(statements: Sequence[str]) -> list[str]:
     """Return the XML of each statement, or "" for one that crmsh does not understand."""
-    if new := [one for one in dict.fromkeys(statements) if one not in _PARSED]:
+    if new := [statement for statement in dict.fromkeys(statements) if statement not in _PARSED]:
         _PARSED.update(zip(new, _parsed_by_crmsh(new), strict=True))
-    return [_PARSED[one] for one in statements]
+    return [_PARSED[statement] for statement in statements]
 
 
 _PARSED: dict[str, str] = {}
@@ -51,6 +51,7 @@ _PARSED: dict[str, str] = {}
 
 
 def _parsed_by_crmsh(statements: Sequence[str]) -> list[str]:
+    """Run `crmsh_parser.py` in the Python of crmsh, and return the XML of `statements`."""
     python = Path(find("crm")).read_text(errors="replace").partition("\n")[0].lstrip("#!").split()
     parser = Path(__file__).parent / "read" / "crmsh_parser.py"
     done, _ = _run((*python, "-I", str(parser)), json.dumps(statements).encode())
@@ -58,7 +59,7 @@ def _parsed_by_crmsh(statements: Sequence[str]) -> list[str]:
 
 
 def schedule(cib: bytes, *options: str) -> tuple[bytes, bytes]:
-    """Return the report of crm_simulate on the next transition, and its graph."""
+    """Return the report of crm_simulate on the next transition of `cib`, and its graph."""
     files = ("--xml-file=input", "--save-graph=output", "--output-as=xml")
     done, graph = _run((find("crm_simulate"), "--run", *files, *options), cib)
     report = _output("crm_simulate", done)
@@ -71,35 +72,46 @@ def scores(cib: bytes) -> bytes:
 
 
 def verify(cib: bytes) -> list[str]:
-    """Return the errors that crm_verify finds."""
+    """Return the errors that crm_verify finds in `cib`."""
     done, _ = _run((find("crm_verify"), "--xml-file=input", "-V"), cib)
     return re.findall(r"\berror: +(.+)", done.stderr.decode(errors="replace"))
 
 
 def drbd_complaints(text: str, host: str) -> Iterator[list[tuple[int, str]]]:
-    """Yield what each version of drbdadm refuses in a text, by line. It may quote secrets."""
+    """Yield what each version of drbdadm refuses in `text` on `host`, by line.
+
+    The complaints may quote secrets.
+    """
     for version in DRBD_VERSIONS:
         command = (find("drbdadm"), "-c", "input", "dump")
-        given = f"global {{ usage-count no; disable-ip-verification; }} {text}".encode()
-        done, _ = _run(command, given, __DRBD_NODE__=host, DRBD_DRIVER_VERSION_OVERRIDE=version)
-        said = done.stderr.decode(errors="replace") if done.returncode else ""
-        found = re.findall(r"^\S*input:(\d+): (.*(?:\n(?!\S*input:).*)?)", said, re.MULTILINE)
-        yield [(int(line), words) for line, words in found if not NO_REFUSAL.search(words)]
+        configuration = f"global {{ usage-count no; disable-ip-verification; }} {text}".encode()
+        done, _ = _run(
+            command, configuration, __DRBD_NODE__=host, DRBD_DRIVER_VERSION_OVERRIDE=version
+        )
+        stderr = done.stderr.decode(errors="replace") if done.returncode else ""
+        complaints = re.findall(
+            r"^\S*input:(\d+): (.*(?:\n(?!\S*input:).*)?)", stderr, re.MULTILINE
+        )
+        yield [(int(line), words) for line, words in complaints if not NO_REFUSAL.search(words)]
 
 
 @lru_cache(128)  # a gate asks about each version for its check, and again for its twin
 def _run(
-    command: tuple[str, ...], given: bytes, **variables: str
+    command: tuple[str, ...], data: bytes, **variables: str
 ) -> tuple[subprocess.CompletedProcess[bytes], bytes]:
+    """Run `command` in an empty folder, with `data` as stdin and as the file `input`.
+
+    Return the finished process, and the content of the file `output`.
+    """
     with tempfile.TemporaryDirectory(prefix="quorate-") as folder:
-        Path(folder, "input").write_bytes(given)
+        Path(folder, "input").write_bytes(data)
         Path(folder, "output").touch()
         env = dict.fromkeys(("HOME", "TMPDIR", "CIB_shadow_dir"), folder) | variables
         env |= {"PATH": f"{os.defpath}:/usr/sbin", "CIB_file": f"{folder}/input"}
         try:
             done = subprocess.run(
                 command,
-                input=given,
+                input=data,
                 cwd=folder,
                 env=env,
                 capture_output=True,
@@ -112,7 +124,8 @@ def _run(
 
 
 def _output(name: str, done: subprocess.CompletedProcess[bytes]) -> bytes:
+    """Return the stdout of the process `done`. Raise Failed if the program `name` has failed."""
     if done.returncode:
-        said = re.findall(rb"<error>([^<]*)", done.stdout) or done.stderr.splitlines() or [b"?"]
-        raise Failed(f"{name} failed: {said[-1].decode(errors='replace').strip()}")
+        errors = re.findall(rb"<error>([^<]*)", done.stdout) or done.stderr.splitlines() or [b"?"]
+        raise Failed(f"{name} failed: {errors[-1].decode(errors='replace').strip()}")
     return done.stdout

@@ -24,7 +24,7 @@ def pacemaker(site: Site) -> Version:
 
 
 def has_corosync_3(site: Site) -> bool:
-    """Return whether it runs Corosync 3: only that has knet, and it comes with Pacemaker 3."""
+    """Return whether `site` runs Corosync 3: only that has knet, and it comes with Pacemaker 3."""
     return site.corosync.totem["transport"].value == "knet" or pacemaker(site) >= (3,)
 
 
@@ -36,16 +36,20 @@ def drbd(site: Site) -> Version:
     for source in site.files.states:
         loaded += [release_in(line[0]) for _, line in source.matches(r"version: \S+ \(api:.*")]
     # drbdadm repeats the first version in /proc/drbd, which may be 8.4.11 for DRBD 9.
-    for source in () if loaded else site.files.states:
-        loaded += [line[1] for _, line in source.matches(r"DRBD_KERNEL_VERSION=(\S+)")]
-        codes = source.matches(r"DRBD_KERNEL_VERSION_CODE=0x([\da-fA-F]{6})\b")  # all that 8.4 has
-        loaded += [".".join(map(str, bytes.fromhex(code[1]))) for _, code in codes]
+    if not loaded:
+        for source in site.files.states:
+            loaded += [line[1] for _, line in source.matches(r"DRBD_KERNEL_VERSION=(\S+)")]
+            # DRBD 8.4 prints only the code.
+            codes = source.matches(r"DRBD_KERNEL_VERSION_CODE=0x([\da-fA-F]{6})\b")
+            loaded += [".".join(map(str, bytes.fromhex(code[1]))) for _, code in codes]
     return min((version for version in map(parse, loaded) if version >= (8,)), default=())
 
 
 def drbd_utils(site: Site, node: str = "") -> Version:
-    """Return the version of drbd-utils on a node, or else the oldest; () if unknown."""
-    known = {name: parse(own.packages["drbd-utils"].text) for name, own in site.running.items()}
+    """Return the version of drbd-utils on `node`, or else the oldest; () if unknown."""
+    known = {
+        name: parse(running.packages["drbd-utils"].text) for name, running in site.running.items()
+    }
     return known.get(node) or min(filter(None, known.values()), default=())
 
 
