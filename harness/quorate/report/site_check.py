@@ -17,7 +17,7 @@ lazy from quorate.report.rendering import write_html
 
 PLACES = 6
 """Places of a finding on the terminal. The other forms have all."""
-OF_TODAY = ("error", "warning", "note")
+SEVERITIES_OF_TODAY = ("error", "warning", "note")
 WIDTH = 100
 
 
@@ -28,24 +28,28 @@ def text(
     yield f"{words.name(checked, difference)}: {words.result([checked], difference)}"
     if with_verdict:
         yield from wrapped([words.conclusion(checked)], 2)
-    yield from _first([f"Not read: {line}" for line in words.not_read(checked, difference)], 2)
+    yield from _first_lines(
+        [f"Not read: {line}" for line in words.not_read(checked, difference)], 2
+    )
     yield from wrapped(words.without_version(checked), 2)
     if difference:
-        yield from _change(difference)
-    yield from _findings(checked, "New findings" if difference else "Findings", OF_TODAY)
-    yield from _findings(checked, "The next release", ("upgrade",))
+        yield from _change_sections(difference)
+    yield from _findings_section(
+        checked, "New findings" if difference else "Findings", SEVERITIES_OF_TODAY
+    )
+    yield from _findings_section(checked, "The next release", ("upgrade",))
     if difference and (lines := [*words.old_findings(difference)]):
         yield from ("", "Old findings", *wrapped(lines, 2))
     if not difference:
-        yield from _fixes(checked)
+        yield from _fixes_section(checked)
     if lines := words.accepted(checked):
         yield from ("", "Accepted risks", *wrapped(lines, 2))
     if not difference:
-        yield from _cluster(checked)
+        yield from _cluster_sections(checked)
     yield from ("", "Not checked", *wrapped(checked.unchecked, 2), "")
 
 
-def _fixes(checked: Checked) -> Iterator[str]:
+def _fixes_section(checked: Checked) -> Iterator[str]:
     """Yield the section that announces what `--fixes` writes, if that is anything."""
     counts, precautions = words.about_fixes(checked), words.about_precautions(checked)
     if counts or precautions:
@@ -56,7 +60,8 @@ def _fixes(checked: Checked) -> Iterator[str]:
     yield from wrapped(precautions[1:], 4)
 
 
-def _cluster(checked: Checked) -> Iterator[str]:
+def _cluster_sections(checked: Checked) -> Iterator[str]:
+    """Yield the lines of the sections "Forecast" and "The cluster"."""
     if checked.forecasts:
         yield from ("", "Forecast")
     for forecast in checked.forecasts:
@@ -65,7 +70,8 @@ def _cluster(checked: Checked) -> Iterator[str]:
         yield from ("", "The cluster", *wrapped(inventory, 2))
 
 
-def _change(difference: Difference) -> Iterator[str]:
+def _change_sections(difference: Difference) -> Iterator[str]:
+    """Yield the sections on what the change `difference` does, and which forecasts get worse."""
     if difference.actions is None:
         return
     yield from ("", "When it is applied", *wrapped(words.actions(difference.actions), 2))
@@ -74,7 +80,8 @@ def _change(difference: Difference) -> Iterator[str]:
         yield from (f"  {words.event(worse.after)}", *wrapped(words.worsening(worse), 4))
 
 
-def _findings(checked: Checked, title: str, severities: Sequence[str]) -> Iterator[str]:
+def _findings_section(checked: Checked, title: str, severities: Sequence[str]) -> Iterator[str]:
+    """Yield the section `title` with the findings of `severities`."""
     findings = checked.of(*severities)
     yield from ("", title if findings else f"{title}: {words.nothing(checked)}")
     for finding in findings:
@@ -82,12 +89,11 @@ def _findings(checked: Checked, title: str, severities: Sequence[str]) -> Iterat
 
 
 def explained(rule: Rule, finding: BrokenRule | None = None) -> Iterator[str]:
-    """Yield a rule, with the places that break it."""
+    """Yield the lines that explain `rule`, with the places and remedies of its `finding`."""
     yield from wrapped([f"{rule.severity}: {rule.title} [{rule.name}]"], 2)
-    spots, (first, *others) = (
-        (finding.remarks, finding.remedies) if finding else ((), [rule.instead])
-    )
-    yield from _first([f"{spot.place}: {spot.text}" for spot in spots], 4)
+    spots = finding.remarks if finding else ()
+    first, *others = finding.remedies if finding else [rule.instead]
+    yield from _first_lines([f"{spot.place}: {spot.text}" for spot in spots], 4)
     likewise = (f"Also: {remedy}" for remedy in others[: PLACES - 1])
     label = words.LABELS[finding.fix.kind] if finding else "Instead"
     yield from wrapped([rule.consequence, f"{label}: {first}", *likewise], 4)
@@ -95,14 +101,15 @@ def explained(rule: Rule, finding: BrokenRule | None = None) -> Iterator[str]:
         yield f"    Measured: {FILE.resolve()}#{section.anchor}"
 
 
-def _first(lines: Sequence[str], indent: int) -> Iterator[str]:
+def _first_lines(lines: Sequence[str], indent: int) -> Iterator[str]:
+    """Yield the first few `lines` with `indent`, and then how many more there are."""
     yield from (" " * indent + line for line in lines[:PLACES])
-    if lines[PLACES:]:
+    if len(lines) > PLACES:
         yield " " * indent + f"and {len(lines) - PLACES} more; --page and --json have all"
 
 
 def wrapped(lines: Iterable[str], indent: int) -> Iterator[str]:
-    """Yield lines that fit. What is in backticks stays on one line, so that it can be copied."""
+    """Yield `lines` wrapped to the terminal, with `indent`. Text in backticks is not broken."""
     wrapper = textwrap.TextWrapper(
         WIDTH, " " * indent, " " * (indent + 2), break_long_words=False, break_on_hyphens=False
     )
@@ -112,25 +119,28 @@ def wrapped(lines: Iterable[str], indent: int) -> Iterator[str]:
 
 
 def measured(rule: Rule) -> list[Section]:
-    """Return the manual's finding behind a rule, if there is one."""
-    return [one for one in sections() if rule.manual and one.title.startswith(rule.manual)]
+    """Return the manual's section with the measurement behind `rule`, if there is one."""
+    return [
+        section for section in sections() if rule.manual and section.title.startswith(rule.manual)
+    ]
 
 
 def counts(sites: Sequence[Checked]) -> list[list[str]]:
     """Return a table with its head: how many rules each site breaks."""
-    rows = [
-        [*(str(len(one.of(kind))) for kind in SEVERITIES), one.site.files.name] for one in sites
-    ]
-    return [[*SEVERITIES, "cluster"], *rows]
+    rows = [[*SEVERITIES, "cluster"]]
+    for checked in sites:
+        numbers = [str(len(checked.of(severity))) for severity in SEVERITIES]
+        rows.append([*numbers, checked.site.files.name])
+    return rows
 
 
 def write_check(sites: Sequence[Checked], page: Path, difference: Difference | None = None) -> None:
-    """Write the page.
+    """Write the HTML file `page` with the results for `sites`.
 
     Raises:
         LabError: it cannot be written.
     """
-    rules = (finding.rule for one in sites for finding in one.of(*SEVERITIES))
+    rules = (finding.rule for checked in sites for finding in checked.of(*SEVERITIES))
     now = datetime.now().astimezone().isoformat(sep=" ", timespec="minutes")
     values = {
         "sites": sites,

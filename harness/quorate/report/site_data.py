@@ -17,17 +17,19 @@ from quorate.site.fixes.masking import Masker
 
 
 def plain(checked: Checked, difference: Difference | None = None) -> dict[str, object]:
-    """Return the JSON form of a site."""
+    """Return the JSON form of `checked`, with its `difference` from an older version."""
     form: dict[str, object] = {
         "name": checked.site.files.name,
         "not_read": checked.not_read,
         "files": {source.name: source.kind for source in checked.site.files.sources},
         "cluster": overview(checked),
         "forecast": [*map(asdict, checked.forecasts)],
-        "findings": _findings(checked.findings),
-        "fixes": [folder.plain(one.fix) for one in checked.findings if not one.accepted],
+        "findings": _json_findings(checked.findings),
+        "fixes": [
+            folder.plain(finding.fix) for finding in checked.findings if not finding.accepted
+        ],
         "accepted": [
-            _place(finding, spot)
+            _json_finding(finding, spot)
             | {"reason": risk.reason, "by": risk.by, "until": risk.until and str(risk.until)}
             for finding, risk in checked.accepted
             for spot in finding.remarks
@@ -43,17 +45,24 @@ def plain(checked: Checked, difference: Difference | None = None) -> dict[str, o
             "not_read": difference.old.not_read,
             "actions": None if actions is None else [*map(asdict, actions)],
             "worse": [*map(asdict, difference.worse)],
-            "unchanged": _findings(difference.unchanged),
-            "gone": _findings(difference.gone),
+            "unchanged": _json_findings(difference.unchanged),
+            "gone": _json_findings(difference.gone),
         }
     return form
 
 
-def _findings(findings: Iterable[BrokenRule]) -> list[dict[str, object]]:
-    return [_place(one, spot) for one in findings if not one.accepted for spot in one.remarks]
+def _json_findings(findings: Iterable[BrokenRule]) -> list[dict[str, object]]:
+    """Return a JSON object for each place of the `findings` that are not accepted."""
+    return [
+        _json_finding(finding, spot)
+        for finding in findings
+        if not finding.accepted
+        for spot in finding.remarks
+    ]
 
 
-def _place(finding: BrokenRule, spot: Spot) -> dict[str, object]:
+def _json_finding(finding: BrokenRule, spot: Spot) -> dict[str, object]:
+    """Return the JSON object for `finding` at one `spot`."""
     return {
         "rule": finding.rule.name,
         "severity": finding.rule.severity,
@@ -67,8 +76,8 @@ def _place(finding: BrokenRule, spot: Spot) -> dict[str, object]:
 
 
 def sarif(sites: Sequence[Checked]) -> dict[str, object]:
-    """Return the findings as SARIF 2.1.0."""
-    findings = [finding for one in sites for finding in one.findings]
+    """Return the findings of `sites` as a SARIF 2.1.0 log."""
+    findings = [finding for checked in sites for finding in checked.findings]
     rules = [
         {
             "id": rule.name,
@@ -78,8 +87,11 @@ def sarif(sites: Sequence[Checked]) -> dict[str, object]:
         }
         for rule in {finding.rule.name: finding.rule for finding in findings}.values()
     ]
-    results = [row for one in sites for found in one.findings for row in _results(one, found)]
-    failed = [{"level": "error", "message": {"text": line}} for one in sites for line in one.failed]
+    results, failed = [], []
+    for checked in sites:
+        for finding in checked.findings:
+            results += _sarif_results(checked, finding)
+        failed += [{"level": "error", "message": {"text": line}} for line in checked.failed]
     run = {
         "tool": {"driver": {"name": "Quorate", "rules": rules}},
         "invocations": [{"executionSuccessful": not failed, "toolExecutionNotifications": failed}],
@@ -88,16 +100,19 @@ def sarif(sites: Sequence[Checked]) -> dict[str, object]:
     return {"version": "2.1.0", "runs": [run]}
 
 
-def _results(checked: Checked, finding: BrokenRule) -> list[dict[str, object]]:
-    """The first place has the fix for all, so that nobody applies it twice."""
-    first, *others = (_result(finding, remark) for remark in finding.remarks)
-    changes = [] if finding.accepted else [*_changes(checked, finding.fix)]
+def _sarif_results(checked: Checked, finding: BrokenRule) -> list[dict[str, object]]:
+    """Return a SARIF result for each place of `finding`.
+
+    The first place has the fix for all, so that nobody applies it twice.
+    """
+    first, *others = (_sarif_result(finding, remark) for remark in finding.remarks)
+    changes = [] if finding.accepted else [*_sarif_changes(checked, finding.fix)]
     text = f"{finding.fix.title}. {finding.fix.price}".strip()
     fixes = [{"description": {"text": text}, "artifactChanges": changes}]
     return [first | {"fixes": fixes} if changes else first, *others]
 
 
-def _changes(checked: Checked, fix: Fix) -> Iterator[dict[str, object]]:
+def _sarif_changes(checked: Checked, fix: Fix) -> Iterator[dict[str, object]]:
     """Yield what `fix` replaces in each file; nothing if that would show a secret."""
     copy = Copy(checked.site)
     try:
@@ -109,29 +124,30 @@ def _changes(checked: Checked, fix: Fix) -> Iterator[dict[str, object]]:
     masker = Masker(checked.site)
     for name in filter(copy.original, pieces):
         public = masker.mask(name, edited_text(copy, name))
-        if any(
-            text not in public or checked.secrets.hide(text) != text for *_, text in pieces[name]
-        ):
-            return
-    for name, own in pieces.items():
+        for *_, text in pieces[name]:
+            if text not in public or checked.secrets.hide(text) != text:
+                return
+    for name, replaced in pieces.items():
         yield {
-            "artifactLocation": _file(name),
+            "artifactLocation": _sarif_location(name),
             "replacements": [
                 {
-                    "deletedRegion": {"charOffset": at, "charLength": size},
+                    "deletedRegion": {"charOffset": offset, "charLength": size},
                     "insertedContent": {"text": text},
                 }
-                for at, size, text in own
+                for offset, size, text in replaced
             ],
         }
 
 
-def _file(name: str) -> dict[str, str]:
+def _sarif_location(name: str) -> dict[str, str]:
+    """Return SARIF's location of the file `name`, relative to the working directory."""
     return {"uri": quote(os.fsencode(os.path.relpath(name)))}
 
 
-def _result(finding: BrokenRule, remark: Spot) -> dict[str, object]:
-    file = _file(remark.place.file)
+def _sarif_result(finding: BrokenRule, remark: Spot) -> dict[str, object]:
+    """Return the SARIF result for `finding` at the place of `remark`."""
+    file = _sarif_location(remark.place.file)
     where = {"artifactLocation": file, "region": {"startLine": remark.place.line}}
     reasons = [finding.accepted.justification] if finding.accepted else []
     return {

@@ -89,7 +89,7 @@ def written_steps(fixed: Fixed) -> list[Step]:
 
 
 def text(fixed: Fixed, paths: Sequence[Path], new: Path) -> Iterator[str]:
-    """Yield the lines for a terminal."""
+    """Yield the terminal's lines on what `fixed` has fixed and left, in the copy `new`."""
     done = f"{site_words.fixes(len(fixed.fixes))} in {new}"
     yield f"{site_words.name(fixed.before)}: {done if fixed.fixes else 'no fix was written'}"
     for title, lines in _sections(fixed, written_steps(fixed)):
@@ -116,7 +116,7 @@ def _sections(fixed: Fixed, steps: Sequence[Step]) -> list[tuple[str, list[str]]
         "Your choice too, since the files do not show it; `quorate collect` would": _lines_by_title(
             choices, are_shown=False
         ),
-        "By hand": [_by_hand(fixed, fix) for fix in left if not (fix.edits or fix.follows)],
+        "By hand": [_manual_fix_line(fixed, fix) for fix in left if not (fix.edits or fix.follows)],
     }
     return [(title, lines) for title, lines in sections.items() if lines]
 
@@ -146,7 +146,9 @@ def _effects(fixed: Fixed, steps: Sequence[Step]) -> list[str]:
     edits = [edit for fix in fixed.fixes for edit in fix.edits]
     lines: list[str] = []
     if fixed.route and fixed.difference:
-        on_the_way = [a for edit in fixed.route.edits for a in fixed.route.actions.get(edit, ())]
+        on_the_way = [
+            action for edit in fixed.route.edits for action in fixed.route.actions.get(edit, ())
+        ]
         actions = [*dict.fromkeys(on_the_way or fixed.difference.actions or ())]
         if actions or not any(edit.is_for_sbd for edit in edits):
             lines += site_words.actions(actions)
@@ -170,8 +172,9 @@ def _lines_by_title(fixes: Sequence[Fix], *, are_shown: bool = True) -> list[str
     return lines
 
 
-def _by_hand(fixed: Fixed, fix: Fix) -> str:
-    finding = next((f for f in fixed.findings if f.rule.name == fix.rule), None)
+def _manual_fix_line(fixed: Fixed, fix: Fix) -> str:
+    """Return the line for a `fix` that is left to the administrator, with the reason and remedy."""
+    finding = next((finding for finding in fixed.findings if finding.rule.name == fix.rule), None)
     rule = finding.rule if finding else RULES[fix.rule]
     reason = f" No fix is written, because {fix.by_hand}." if fix.by_hand else ""
     remedy = rule.instead
@@ -181,6 +184,7 @@ def _by_hand(fixed: Fixed, fix: Fix) -> str:
 
 
 def _gate_command(paths: Sequence[Path], new: Path) -> str:
+    """Return the `quorate gate` command that proves the copy `new` against `paths`."""
     against = (word for path in paths for word in ("--against", str(path)))
     return shlex.join(("quorate", "gate", str(new), *against))
 
@@ -196,15 +200,16 @@ def _page(fixed: Fixed, steps: Sequence[Step], paths: Sequence[Path], new: Path)
     numbered = [*enumerate(steps, start=1)]
     for number, step in numbered:
         yield f"## Step {number}: {step.title}"
-        yield from map(_block, step.run)
+        yield from map(_block_as_markdown, step.run)
     hosts = shlex.join(f"root@{node}" for node in fixed.before.site.nodes)
     yield AFTERWARDS.format(hosts=one_line(hosts))
     for number, step in reversed(numbered):
         yield f"### Undo step {number}: {step.title}"
-        yield from map(_block, step.undo)
+        yield from map(_block_as_markdown, step.undo)
 
 
-def _block(block: Block) -> str:
+def _block_as_markdown(block: Block) -> str:
+    """Return the Markdown for `block`: its effect, its nodes and its script."""
     nodes = ", then on ".join(map(_as_text, block.nodes))
     return f"{block.effect}\n\nOn {nodes}:\n\n```sh\n{block.script}\n```".lstrip()
 

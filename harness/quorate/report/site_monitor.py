@@ -25,15 +25,17 @@ Sample = tuple[str, dict[str, str], float]
 
 
 def line(health: Health) -> str:
-    """Return the line of a plugin. What follows its bar are the counts, as performance data."""
-    alerts, down = health.open, _down(health)
-    parts = [_alert_text(alerts[0])] if alerts else [_all_clear(health)]
+    """Return the Nagios line for `health`. After its bar come the counts, as performance data."""
+    alerts, down = health.open, _down_by_lost_node(health)
+    parts = [_alert_text(alerts[0])] if alerts else [_all_clear_text(health)]
     if alerts and any(alert.is_sequel for alert in alerts):
-        losses = (
-            f"if {n} loses power now, down: {named(own, 3)}" for n, own in down.items() if own
-        )
-        parts += [*losses][:2]
-    if alerts[1:]:
+        losses = [
+            f"if {node} loses power now, down: {named(resources, 3)}"
+            for node, resources in down.items()
+            if resources
+        ]
+        parts += losses[:2]
+    if len(alerts) > 1:
         parts.append(f"{len(alerts) - 1} more, see --verbose")
     if accepted := len(health.alerts) - len(alerts):
         parts.append(f"{accepted} accepted")
@@ -42,60 +44,81 @@ def line(health: Health) -> str:
         parts.append(f"{len(unused)} accepted risks cover nothing, see --verbose")
     else:
         parts += unused
-    counts = {one.name.lower(): sum(a.status == one for a in alerts) for one in Status if one}
-    data = " ".join(f"{name}={n}" for name, n in (counts | {"acknowledged": accepted}).items())
-    return f"QUORATE {health.status.name} - {_plain('; '.join(parts))} | {data}"
+    counts = {}
+    for status in (Status.WARNING, Status.CRITICAL, Status.UNKNOWN):
+        counts[status.name.lower()] = sum(alert.status == status for alert in alerts)
+    counts["acknowledged"] = accepted
+    data = " ".join(f"{name}={count}" for name, count in counts.items())
+    return f"QUORATE {health.status.name} - {_nagios_safe('; '.join(parts))} | {data}"
 
 
 def details(health: Health) -> Iterator[str]:
     """Yield each alert with its remedy, and what was not tested, as further lines of a plugin."""
     for alert in health.alerts:
         state = "ACCEPTED" if alert.accepted else alert.status.name
-        yield _plain(f"{state} [{alert.rule} {alert.subject}] {alert.text}")
+        yield _nagios_safe(f"{state} [{alert.rule} {alert.subject}] {alert.text}")
         if more := alert.accepted.justification if alert.accepted else alert.remedy:
-            yield f"  {_plain(more)}"
+            yield f"  {_nagios_safe(more)}"
     if checked := health.checked:
-        yield from map(_plain, checked.unused_risks)
+        yield from map(_nagios_safe, checked.unused_risks)
         with suppress(tools.Failed):  # that is an alert already
             for text in not_tested.limits(checked.site):
-                yield _plain(checked.secrets.hide(f"Not tested: {text}"))
+                yield _nagios_safe(checked.secrets.hide(f"Not tested: {text}"))
 
 
 def _alert_text(alert: Alert) -> str:
+    """Return the text of `alert`, cut to `LONGEST`, with its rule and subject."""
     text = alert.text if len(alert.text) <= LONGEST else f"{alert.text[:LONGEST]}…"
     return f"{text} [{alert.rule} {alert.subject}]"
 
 
-def _plain(text: str) -> str:
+def _nagios_safe(text: str) -> str:
+    """Return `text` in one line and without `|`, which begins the performance data."""
     return one_line(text).replace("|", "/")
 
 
-def _all_clear(health: Health) -> str:
+def _all_clear_text(health: Health) -> str:
+    """Return the text for no open alert. It promises a failover only if the forecast is sure."""
     nodes = health.checked.site.nodes if health.checked else []
     read = [*health.checked.site.running] if health.checked else []
-    only = f"; only {' and '.join(read)} {'were' if read[1:] else 'was'} read" * (read != nodes)
-    if len(nodes) < 2 or health.alerts or any(_down(health).values()) or _doubtful(health):
+    only = ""
+    if read != nodes:
+        only = f"; only {' and '.join(read)} {'were' if len(read) > 1 else 'was'} read"
+    if (
+        len(nodes) < 2
+        or health.alerts
+        or any(_down_by_lost_node(health).values())
+        or _doubtful_nodes(health)
+    ):
         return f"no open alert{only}"
     return f"nothing stays down if one of {len(nodes)} nodes is lost{only}"
 
 
-def _cuts(health: Health) -> list[forecast.Forecast]:
+def _power_cut_forecasts(health: Health) -> list[forecast.Forecast]:
+    """Return the forecast for a power cut of each node; nothing if none can be made."""
     with suppress(tools.Failed):  # that is an alert already
         if health.checked and forecast.is_possible(site := health.checked.site):
             return forecast.power_cuts(site)
     return []
 
 
-def _down(health: Health) -> dict[str, list[str]]:
+def _down_by_lost_node(health: Health) -> dict[str, list[str]]:
     """Return the resources that stay down without each node; nothing without a forecast."""
-    return {c.nodes[0]: [f.resource for f in c.fates if f.what == "down"] for c in _cuts(health)}
+    down = {}
+    for cut in _power_cut_forecasts(health):
+        down[cut.nodes[0]] = [fate.resource for fate in cut.fates if fate.what == "down"]
+    return down
 
 
-def _doubtful(health: Health) -> list[str]:
+def _doubtful_nodes(health: Health) -> list[str]:
     """Return the nodes after whose loss a step of the recovery may fail."""
     if not (checked := health.checked):
         return []
-    return [cut.nodes[0] for cut in _cuts(health) if not forecast.is_sure(checked.site, cut)]
+    return [
+        cut.nodes[0]
+        for cut in _power_cut_forecasts(health)
+        if not forecast.is_sure(checked.site, cut)
+    ]
 
 
 def metrics(health: Health, cluster: str, now_s: float, duration_s: float) -> str:
@@ -104,31 +127,42 @@ def metrics(health: Health, cluster: str, now_s: float, duration_s: float) -> st
         ("status", {}, health.status.value),
         ("last_run_timestamp_seconds", {}, round(now_s)),
         ("duration_seconds", {}, round(duration_s, 2)),
-        *(("node_up", {"host": one.host or one.node}, int(one.answered)) for one in health.visits),
-        *_of_losses(health),
-        *_of_alerts(health),
+        *(
+            ("node_up", {"host": visit.host or visit.node}, int(visit.answered))
+            for visit in health.visits
+        ),
+        *_failover_samples(health),
+        *_alert_samples(health),
     ]
     lines = []
     for name, text in HELP.items():
         lines += [f"# HELP quorate_{name} {text}", f"# TYPE quorate_{name} gauge"]
-        for labels, value in (sample[1:] for sample in samples if sample[0] == name):
-            lines.append(f"quorate_{name}{{{_labels({'cluster': cluster, **labels})}}} {value}")
+        for sample_name, labels, value in samples:
+            if sample_name == name:
+                all_labels = _format_labels({"cluster": cluster, **labels})
+                lines.append(f"quorate_{name}{{{all_labels}}} {value}")
     return "\n".join(lines) + "\n"
 
 
-def _of_losses(health: Health) -> Iterator[Sample]:
-    """While something was not read, or a service is down already, no failover is known to work."""
+def _failover_samples(health: Health) -> Iterator[Sample]:
+    """Yield `failover_ok` for each node for whose loss the outcome is known.
+
+    While something was not read, or a service is down already, no failover is known to work.
+    """
     rules = "node-silent", "service-runs-nowhere"
-    is_blind = any(one.status == Status.UNKNOWN or one.rule in rules for one in health.open)
+    is_blind = any(alert.status == Status.UNKNOWN or alert.rule in rules for alert in health.open)
     errors = health.checked.of("error") if health.checked else []
-    is_blind |= any(one.rule.is_unread or one.rule.about == "refusal" for one in errors)
-    for node, down in _down(health).items():
-        if down or not (is_blind or node in _doubtful(health)):
+    is_blind |= any(finding.rule.is_unread or finding.rule.about == "refusal" for finding in errors)
+    for node, down in _down_by_lost_node(health).items():
+        if down or not (is_blind or node in _doubtful_nodes(health)):
             yield "failover_ok", {"node": node}, int(not down)
 
 
-def _of_alerts(health: Health) -> Iterator[Sample]:
-    """The texts have a series of their own, so that a number in them restarts no alert."""
+def _alert_samples(health: Health) -> Iterator[Sample]:
+    """Yield `alert` and `alert_info` for each rule and subject with an alert.
+
+    The texts have a series of their own, so that a number in them restarts no alert.
+    """
     together: dict[tuple[str, str], list[Alert]] = {}
     for alert in health.alerts:
         together.setdefault((alert.rule, alert.subject), []).append(alert)
@@ -139,6 +173,7 @@ def _of_alerts(health: Health) -> Iterator[Sample]:
         yield "alert_info", which | {"text": text, "remedy": first.remedy}, 1
 
 
-def _labels(labels: dict[str, str]) -> str:
+def _format_labels(labels: dict[str, str]) -> str:
+    """Return `labels` as Prometheus wants them between braces: `a="1",b="2"`."""
     escaped = (one_line(text).replace("\\", "\\\\").replace('"', '\\"') for text in labels.values())
     return ",".join(f'{name}="{text}"' for name, text in zip(labels, escaped, strict=True))

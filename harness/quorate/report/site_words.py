@@ -69,33 +69,34 @@ OUTAGES = {"down", "stops", "demoted", "restarts", "moves"}
 def short_name(checked: Checked) -> str:
     """Return the name that the cluster gives itself, or else that of its files."""
     site = checked.site
-    own = site.corosync.totem["cluster_name"].value or site.options["cluster-name"].text
-    return f"Cluster {checked.secrets.hide(own)}" if own else site.files.name
+    cluster_name = site.corosync.totem["cluster_name"].value or site.options["cluster-name"].text
+    return f"Cluster {checked.secrets.hide(cluster_name)}" if cluster_name else site.files.name
 
 
 def name(checked: Checked, difference: Difference | None = None) -> str:
     """Return the name of the cluster, with that of its files."""
-    own, files = short_name(checked), checked.site.files.name
+    cluster_name, files = short_name(checked), checked.site.files.name
     against = f" against {difference.old.site.files.name}" if difference else ""
-    return f"{files}{against}" if own == files else f"{own} ({files}{against})"
+    return f"{files}{against}" if cluster_name == files else f"{cluster_name} ({files}{against})"
 
 
 def result(sites: Sequence[Checked], difference: Difference | None = None) -> str:
-    """Return the result in a few words."""
-    found = ", ".join(
-        _counted(sum(len(one.of(kind)) for one in sites), f"new {kind}" if difference else kind)
-        for kind in ("error", "warning")
-    )
-    if count := sum(len(one.accepted) for one in sites):
-        found += f", {_counted(count, 'accepted risk')}"
-    return f"not fully checked; {found}" if any(one.not_read for one in sites) else found
+    """Return the counts for `sites`, as "2 errors, 1 warning". With `difference`, they are new."""
+    counts = []
+    for severity in ("error", "warning"):
+        count = sum(len(checked.of(severity)) for checked in sites)
+        counts.append(_counted(count, f"new {severity}" if difference else severity))
+    if count := sum(len(checked.accepted) for checked in sites):
+        counts.append(_counted(count, "accepted risk"))
+    text = ", ".join(counts)
+    return f"not fully checked; {text}" if any(checked.not_read for checked in sites) else text
 
 
 def tone(sites: Sequence[Checked]) -> str:
-    """Return the class of a page's head."""
-    if any(one.of("error") or one.not_read for one in sites):
+    """Return the CSS class of the page's head for `sites`: "fail", "invalid" or "pass"."""
+    if any(checked.of("error") or checked.not_read for checked in sites):
         return "fail"
-    return "invalid" if any(one.of("warning") for one in sites) else "pass"
+    return "invalid" if any(checked.of("warning") for checked in sites) else "pass"
 
 
 def not_read(checked: Checked, difference: Difference | None = None) -> list[str]:
@@ -105,7 +106,7 @@ def not_read(checked: Checked, difference: Difference | None = None) -> list[str
 
 
 def nothing(checked: Checked) -> str:
-    """Return the words for no finding."""
+    """Return the words for a section without findings. They say if a part was not read."""
     return "none in the parts that were read" if checked.not_read else "nothing found"
 
 
@@ -120,43 +121,72 @@ def accepted(checked: Checked) -> list[str]:
 
 
 def _counted(number: int, noun: str) -> str:
+    """Return `number` with `noun` in the singular or the plural, as "2 errors"."""
     return f"1 {noun}" if number == 1 else f"{number} {noun}s"
 
 
 def overview(checked: Checked) -> dict[str, str]:
-    """Return the cluster in a few lines, by their titles."""
-    site, now = checked.site, checked.now
-    others = [one for one in site.resources if not (one.is_guest or one.is_fence_device)]
-    mounts = site.cib.of_type("Filesystem")
-    replicas = [one.params["drbd_resource"].text for one in site.replicas]
+    """Return the inventory of the cluster, a line for each title such as "Nodes" or "Fencing"."""
+    site = checked.site
+    guests = [guest.id for guest in site.guests]
     lines = {
-        "Nodes": [_node(checked, node) for node in site.nodes],
-        "Votes": [*_votes(site)],
+        "Nodes": [_node_with_state(checked, node) for node in site.nodes],
+        "Votes": [*_vote_phrases(site)],
         "Rings": [str(site.corosync.rings)] if site.corosync.totem else [],
-        "Fencing": [*_devices(site)],
-        "Storage": [f"DRBD {n}" for n in dict.fromkeys(replicas + [d.name for d in site.drbds])]
-        + [f"{one.params['fstype'].text} on {device(one.params['device'].text)}" for one in mounts],
-        "Guests": [one.id for one in site.guests] or sorted({one.name for one in site.definitions}),
-        "Others": [f"{o.id} ({o.type})" for o in others if o.type not in ("drbd", "Filesystem")],
+        "Fencing": [*_fencing_phrases(site)],
+        "Storage": _storage_names(site),
+        "Guests": guests or sorted({definition.name for definition in site.definitions}),
+        "Others": _other_resources(site),
         "Needs": [f"{user.id} on {disk.id}" for user, disk in storage_dependencies.storage(site)],
     }
-    if now:
-        runs, running = (
-            ("Runs", now.began.running) if has_state(site) else ("Would run", now.running)
-        )
-        guest_nodes = sorted({node for nodes in running.values() for node in nodes} - {*site.nodes})
-        for node in (*site.nodes, *guest_nodes):
-            lines[f"{runs} on {node}"] = [one for one in sorted(running) if node in running[one]]
-        lines[f"{runs} nowhere"] = [one.id for one in site.resources if one.id not in running]
-        lines["Failed"] = sorted(now.began.failed)
-        lines["Pending"] = [*_pending(site, now)] if has_state(site) else []
-    lines["Assumed"] = [*filter(None, [assumed(site)])]
+    if checked.now:
+        lines |= _placement_lines(site, checked.now)
+    if assumptions := assumed(site):
+        lines["Assumed"] = [assumptions]
     hide = checked.secrets.hide
     return {title: hide(named(names, MOST)) for title, names in lines.items() if names}
 
 
-def _pending(site: Site, now: State) -> Iterator[str]:
-    """Yield what Pacemaker does next. The forecast starts after that."""
+def _storage_names(site: Site) -> list[str]:
+    """Return the DRBD resources and file systems of `site`, as "DRBD r0" and "ext4 on /dev/x"."""
+    drbd_names = [replica.param("drbd_resource") for replica in site.replicas]
+    drbd_names += [drbd.name for drbd in site.drbds]
+    names = [f"DRBD {drbd_name}" for drbd_name in dict.fromkeys(drbd_names)]
+    for mount in site.cib.of_type("Filesystem"):
+        shown_device = device(mount.param("device"))
+        names.append(f"{mount.param('fstype')} on {shown_device}")
+    return names
+
+
+def _other_resources(site: Site) -> list[str]:
+    """Return each primitive that is no VM, fence device or storage, as "ip (IPaddr2)"."""
+    names = []
+    for resource in site.resources:
+        is_storage = resource.type in ("drbd", "Filesystem")
+        if not (resource.is_guest or resource.is_fence_device or is_storage):
+            names.append(f"{resource.id} ({resource.type})")
+    return names
+
+
+def _placement_lines(site: Site, now: State) -> dict[str, list[str]]:
+    """Return the resources in the state `now`, by titles such as "Runs on east" and "Failed"."""
+    if has_state(site):
+        runs, running = "Runs", now.began.running
+    else:
+        runs, running = "Would run", now.running
+    guest_nodes = sorted({node for nodes in running.values() for node in nodes} - {*site.nodes})
+    lines = {}
+    for node in (*site.nodes, *guest_nodes):
+        lines[f"{runs} on {node}"] = [name for name in sorted(running) if node in running[name]]
+    all_ids = [resource.id for resource in site.resources]
+    lines[f"{runs} nowhere"] = [name for name in all_ids if name not in running]
+    lines["Failed"] = sorted(now.began.failed)
+    lines["Pending"] = [*_pending_actions(site, now)] if has_state(site) else []
+    return lines
+
+
+def _pending_actions(site: Site, now: State) -> Iterator[str]:
+    """Yield what Pacemaker does next in the state `now`. The forecast starts after that."""
     yield from (f"fence {node}" for node in now.began.to_fence)
     for resource in site.resources:
         before, after = (state.running.get(resource.id, []) for state in (now.began, now))
@@ -166,7 +196,8 @@ def _pending(site: Site, now: State) -> Iterator[str]:
             yield f"{stop} {resource.id}"
 
 
-def _node(checked: Checked, name: str) -> str:
+def _node_with_state(checked: Checked, name: str) -> str:
+    """Return the node `name`, with "(unclean)", "(offline)" or "(standby)" if it is so."""
     known = checked.site.cib.nodes.get(name)
     if checked.now and name in checked.now.began.unclean:
         return f"{name} (unclean)"
@@ -175,7 +206,8 @@ def _node(checked: Checked, name: str) -> str:
     return f"{name} (standby)" if known and known.attributes["standby"].on else name
 
 
-def _votes(site: Site) -> Iterator[str]:
+def _vote_phrases(site: Site) -> Iterator[str]:
+    """Yield the phrases on the votes of `site`, its quorum device and its no-quorum-policy."""
     corosync = site.corosync
     if site.corosyncs:
         yield f"{site.votes} with two_node" if corosync.two_node else f"{site.votes} in all"
@@ -185,10 +217,11 @@ def _votes(site: Site) -> Iterator[str]:
         yield f"without quorum: {site.options['no-quorum-policy'].text or 'stop'}"
 
 
-def _devices(site: Site) -> Iterator[str]:
-    for one in fencing.devices(site):
-        nodes = " and ".join(fencing.targets(site, one)) or "no node"
-        yield f"{one.type} for {nodes}{' (stopped)' if one.is_stopped else ''}"
+def _fencing_phrases(site: Site) -> Iterator[str]:
+    """Yield a phrase for each fence device of `site`, and one if it has none or fencing is off."""
+    for fence_device in fencing.devices(site):
+        nodes = " and ".join(fencing.targets(site, fence_device)) or "no node"
+        yield f"{fence_device.type} for {nodes}{' (stopped)' if fence_device.is_stopped else ''}"
     if not fencing.is_on(site):
         yield "off"
     elif fencing.by_watchdog(site):
@@ -198,8 +231,9 @@ def _devices(site: Site) -> Iterator[str]:
 
 
 def event(forecast: Forecast) -> str:
-    """Return what the forecast is for."""
-    nodes, verb = " and ".join(forecast.nodes), "go" if forecast.nodes[1:] else "goes"
+    """Return the heading of `forecast`, such as "If east loses power now"."""
+    nodes = " and ".join(forecast.nodes)
+    verb = "go" if len(forecast.nodes) > 1 else "goes"
     return {
         "power": f"If {nodes} loses power now",
         "standby": f"If {nodes} {verb} into standby",
@@ -208,26 +242,29 @@ def event(forecast: Forecast) -> str:
 
 
 def outcome(forecast: Forecast) -> Iterator[str]:
-    """Yield what will happen."""
-    yield from _fencing(forecast)
+    """Yield the lines of `forecast`: the fencing, each resource's fate, memory and caveats."""
+    yield from _fencing_lines(forecast)
     groups: dict[tuple[str, str], list[str]] = {}
     for fate in sorted(forecast.fates, key=lambda fate: [*FATES].index(fate.what)):
-        why = f"no live migration: {fate.why}" if fate.nodes else fate.why
-        where = " ".join(filter(None, (" and ".join(fate.nodes), fate.why and f"({why})")))
+        where = " and ".join(fate.nodes)
+        if fate.why and fate.nodes:
+            where += f" (no live migration: {fate.why})"
+        elif fate.why:
+            where = f"({fate.why})"
         groups.setdefault((fate.what, where), []).append(fate.resource)
     for (what, where), names in groups.items():
         line = f"{FATES[what]} {where}: {named(names, MOST)}"
         yield Alarm(line) if what in OUTAGES else line
     if not groups:
         yield Aside("Nothing runs, before or after")
-    yield from _memory(forecast)
-    yield from map(Alarm, _some(forecast.caveats))
-    yield from (f"When it boots again: {line}" for line in _some(forecast.at_boot))
+    yield from _memory_lines(forecast)
+    yield from map(Alarm, _first_few(forecast.caveats))
+    yield from (f"When it boots again: {line}" for line in _first_few(forecast.at_boot))
     if forecast.fails_back:
         yield f"Fails back when it has joined again: {named(forecast.fails_back, MOST)}"
 
 
-def _memory(forecast: Forecast) -> Iterator[str]:
+def _memory_lines(forecast: Forecast) -> Iterator[str]:
     """Yield what the guests need on each node that gets one, and what is left there."""
     for node, (needed_mib, room_mib) in forecast.memory_mib.items():
         need = f"Guests on {node} need {in_gib(needed_mib)}"
@@ -241,11 +278,15 @@ def _memory(forecast: Forecast) -> Iterator[str]:
             yield Alarm(line) if room.left_mib < 0 else Aside(line)
 
 
-def _some(lines: Sequence[str], most: int = 4) -> list[str]:
-    return [*lines[:most], *[f"{len(lines) - most} more; see the findings"] * bool(lines[most:])]
+def _first_few(lines: Sequence[str], most: int = 4) -> list[str]:
+    """Return the first `most` of `lines`, and then a line that says how many more there are."""
+    if len(lines) <= most:
+        return list(lines)
+    return [*lines[:most], f"{len(lines) - most} more; see the findings"]
 
 
-def _fencing(forecast: Forecast) -> Iterator[str]:
+def _fencing_lines(forecast: Forecast) -> Iterator[str]:
+    """Yield who fences the lost node of `forecast`, or why nobody does, and which writes wait."""
     if forecast.devices:
         yield f"{forecast.fenced_from or 'Another node'} fences it with {named(forecast.devices)}"
     elif forecast.why_unfenced:
@@ -266,14 +307,16 @@ def conclusion(checked: Checked) -> str:
     """Return the verdict: which services are held down now, and what the loss of a node does."""
     held = held_down.services(checked.site)
     if len(held) > 1:
-        names = named([one.service.id for one in held])
-        return f"{names} cannot run, because what they need is disabled. {_failover(checked)}"
-    return f"{held[0]}. {_failover(checked)}" if held else _failover(checked)
+        names = named([entry.service.id for entry in held])
+        return (
+            f"{names} cannot run, because what they need is disabled. {_failover_sentence(checked)}"
+        )
+    return f"{held[0]}. {_failover_sentence(checked)}" if held else _failover_sentence(checked)
 
 
-def _failover(checked: Checked) -> str:
+def _failover_sentence(checked: Checked) -> str:
     """Return what the loss of a node does, by the forecast and the errors."""
-    cuts = [one for one in checked.forecasts if one.event == "power"]
+    cuts = [forecast for forecast in checked.forecasts if forecast.event == "power"]
     if checked.not_read or not cuts:
         why = "a part was not read" if checked.not_read else "there is no forecast"
         return f"Whether this cluster fails over is not known: {why}."
@@ -290,8 +333,10 @@ def _failover(checked: Checked) -> str:
         alarms = (line for line in outcome(replace(cut, shares_power=False)) if is_alarm(line))
         if alarm := next(alarms, ""):
             return f"The failover of {cut.nodes[0]} is at risk: {alarm}."
-    told_last = fence_device_shares_power.name
-    if errors := [one.rule.name for one in checked.of("error") if one.rule.name != told_last]:
+    mentioned_last = fence_device_shares_power.name
+    if errors := [
+        finding.rule.name for finding in checked.of("error") if finding.rule.name != mentioned_last
+    ]:
         return f"Do not rely on a failover before you fix {named(errors)}."
     if not any(fate.what in ("starts", "promoted") for cut in cuts for fate in cut.fates):
         return "No resource changes its node when a node loses power."
@@ -310,7 +355,7 @@ def is_alarm(line: str) -> bool:
 
 
 def actions(done: Sequence[Action]) -> Iterator[str]:
-    """Yield what happens when a change is applied, the worst first."""
+    """Yield a line for each kind of action in `done`, as "Restarts on east: web"; worst first."""
     groups: dict[tuple[str, str], list[str]] = {}
     for action in sorted(done, key=lambda action: [*ACTIONS].index(action.what)):
         groups.setdefault((action.what, action_title(action)), []).append(action.resource)
@@ -333,51 +378,61 @@ def action_title(action: Action) -> str:
 def worsening(worse: Worse) -> Iterator[str]:
     """Yield the lines of a forecast that a change brings, then those that it takes away."""
     yield from new_in_forecast(worse)
-    after = _telling(worse.after)
-    yield from (f"Before: {line}" for line in _telling(worse.before) if line not in after)
+    after = _comparable_lines(worse.after)
+    yield from (f"Before: {line}" for line in _comparable_lines(worse.before) if line not in after)
 
 
 def new_in_forecast(worse: Worse) -> list[str]:
     """Return the lines that the forecast of `worse` has only after the change."""
-    before = _telling(worse.before)
-    return [line for line in _telling(worse.after) if line not in before]
+    before = _comparable_lines(worse.before)
+    return [line for line in _comparable_lines(worse.after) if line not in before]
 
 
-def _telling(forecast: Forecast | None) -> list[str]:
+def _comparable_lines(forecast: Forecast | None) -> list[str]:
+    """Return the lines of `forecast` that count when two forecasts are compared."""
     lines = outcome(forecast) if forecast else ()
     return [line for line in lines if not isinstance(line, Aside)]
 
 
 def old_findings(difference: Difference) -> Iterator[str]:
-    """Yield the rules that the cluster broke before a change."""
+    """Yield the lines "Gone" and "Still there", with the rules broken before the change."""
     for title, findings in (("Gone", difference.gone), ("Still there", difference.unchanged)):
-        if names := [f"{f.rule.name} ({f.rule.severity})" for f in findings if not f.accepted]:
+        if names := [
+            f"{finding.rule.name} ({finding.rule.severity})"
+            for finding in findings
+            if not finding.accepted
+        ]:
             yield f"{title}: {', '.join(names)}"
 
 
 def fixes(number: int) -> str:
-    """Return a number of fixes."""
-    return f"{number} fix{'es' * (number != 1)}"
+    """Return `number` with its noun: "1 fix" or "2 fixes"."""
+    return "1 fix" if number == 1 else f"{number} fixes"
 
 
-def _maybe_today(checked: Checked) -> list[BrokenRule]:
+def _upgrade_findings_for_today(checked: Checked) -> list[BrokenRule]:
     """Return the findings about the next release that may hold today, for all that is known."""
     later = [] if versions.pacemaker(checked.site) else checked.of("upgrade")
-    return [one for one in later if one.rule.in_use]
+    return [finding for finding in later if finding.rule.in_use]
 
 
 def without_version(checked: Checked) -> list[str]:
     """Return a line for each finding that depends on a version which the files do not name."""
     unknown = "The files name no version. If yours is recent, this holds today"
     return [
-        Alarm(f"{unknown}: {one.rule.title} [{one.rule.name}]") for one in _maybe_today(checked)
+        Alarm(f"{unknown}: {finding.rule.title} [{finding.rule.name}]")
+        for finding in _upgrade_findings_for_today(checked)
     ]
 
 
 def first_changes(checked: Checked) -> list[BrokenRule]:
     """Return the findings to fix, the worst first, but not those that follow from others."""
-    found = (*checked.of("error"), *_maybe_today(checked), *checked.of("warning", "note"))
-    return [one for one in found if not one.fix.follows]
+    findings = (
+        *checked.of("error"),
+        *_upgrade_findings_for_today(checked),
+        *checked.of("warning", "note"),
+    )
+    return [finding for finding in findings if not finding.fix.follows]
 
 
 def about_fixes(checked: Checked) -> str:
