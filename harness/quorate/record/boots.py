@@ -29,7 +29,7 @@ class Life(NamedTuple):
 
 
 def life_of(event: NodeSample | ReplicaChange | DomainChange | JournalLine | ClockReading) -> Life:
-    """Return the boot of the node that reported the event."""
+    """Return the boot of the node that reported `event`."""
     return Life(event.node, event.boot)
 
 
@@ -45,7 +45,10 @@ def samples_by_boot(record: Record) -> Mapping[Life, Sequence[NodeSample]]:
 @once
 def lives(record: Record) -> dict[Life, list[float]]:
     """Return every boot that an agent reported, with the moments of its reports in order."""
-    signs = {life: [e.at_s for e in samples] for life, samples in samples_by_boot(record).items()}
+    signs = {
+        life: [sample.at_s for sample in samples]
+        for life, samples in samples_by_boot(record).items()
+    }
     for change in record.of(ReplicaChange):
         signs.setdefault(life_of(change), []).append(change.at_s)
     return {life: sorted(moments) for life, moments in signs.items()}
@@ -54,7 +57,10 @@ def lives(record: Record) -> dict[Life, list[float]]:
 def boots(record: Record) -> set[Life]:
     """Return every boot that an agent or a survey observed."""
     surveyed = (survey for survey in record.of(NodeSurvey) if survey.status.boot)
-    return {*samples_by_boot(record), *(Life(e.node, e.status.boot) for e in surveyed)}
+    return {
+        *samples_by_boot(record),
+        *(Life(survey.node, survey.status.boot) for survey in surveyed),
+    }
 
 
 @once
@@ -63,38 +69,43 @@ def first_signs(record: Record) -> dict[Life, float]:
 
     The first boot of a node began before the test, so its first sign is not the time of the boot.
     """
-    found: dict[Life, float] = {}
-    for life, at_s in sorted(_signs(record), key=lambda sign: sign[1]):
+    first_s: dict[Life, float] = {}
+    for life, at_s in sorted(_signs_of_life(record), key=lambda sign: sign[1]):
         if life.boot:  # else it is of a survey that was cut short
-            found.setdefault(life, at_s)
-    return found
+            first_s.setdefault(life, at_s)
+    return first_s
 
 
 @once
 def lives_of(record: Record, node: str) -> list[tuple[float, Life]]:
-    """Return the boots of one node in order, each with the time of its first sign."""
+    """Return the boots of `node` in order, each after the time of its first sign."""
     return [(at_s, life) for life, at_s in first_signs(record).items() if life.node == node]
 
 
 def booted_in_test(record: Record, life: Life) -> bool:
-    """Return whether the node booted after the cluster had settled."""
+    """Return whether the boot `life` began after the cluster had settled."""
     ordered = lives_of(record, life.node)
     if not ordered or ordered[0][1] != life:
         return True
     first_s = ordered[0][0]
-    starts = (e for e in record.of(PowerChange) if (e.node, e.change) == (life.node, STARTED))
+    starts = (
+        change
+        for change in record.of(PowerChange)
+        if (change.node, change.change) == (life.node, STARTED)
+    )
     return any(record.settled_s < start.at_s <= first_s for start in starts)
 
 
 @once
 def clock_uncertainty_s(record: Record, life: Life, reader: str = AGENT) -> float:
-    """Return the smallest uncertainty of a boot's clock, measured by `reader` if it measured it."""
-    readings = [e for e in record.of(ClockReading) if life_of(e) == life]
-    preferred = [e for e in readings if e.reader == reader] or readings
-    return min((e.uncertainty_s for e in preferred), default=0.0)
+    """Return the smallest uncertainty of the clock in `life`, by `reader` if that measured it."""
+    readings = [reading for reading in record.of(ClockReading) if life_of(reading) == life]
+    preferred = [reading for reading in readings if reading.reader == reader] or readings
+    return min((reading.uncertainty_s for reading in preferred), default=0.0)
 
 
-def _signs(record: Record) -> Iterator[tuple[Life, float]]:
+def _signs_of_life(record: Record) -> Iterator[tuple[Life, float]]:
+    """Yield a boot and a time for each kind of evidence that the boot existed then."""
     kinds: list[Sequence[NodeSample | AgentStarted | ClockReading | JournalLine]] = [
         record.of(NodeSample),
         record.of(AgentStarted),

@@ -7,7 +7,7 @@ from quorate.record.events import Opened
 
 
 def earlier_topology(opened: Opened) -> Topology:
-    """Return it from the plan's nodes and guests, which the record lists in their order."""
+    """Return the topology of an old record, from the nodes and guests that `opened` lists."""
     nodes, guests = enumerate(opened.nodes.items(), start=1), enumerate(opened.guests, start=1)
     devices = {
         f"fence-{node}": FenceDevice.model_construct(targets=(node,)) for node in opened.nodes
@@ -17,7 +17,10 @@ def earlier_topology(opened: Opened) -> Topology:
         name="quorate",
         nodes={name: Node(role=Role(role), id=number) for number, (name, role) in nodes},
         token_ms=round(1000 * opened.token_s),
-        rings=tuple(Ring(network=n, port=port) for n, port in zip(RINGS, RING_PORTS, strict=True)),
+        rings=tuple(
+            Ring(network=network, port=port)
+            for network, port in zip(RINGS, RING_PORTS, strict=True)
+        ),
         replication="backplane",
         ping_rule=True,
         fencing=Stonith.model_construct(devices=devices),

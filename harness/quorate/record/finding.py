@@ -31,7 +31,7 @@ class Finding(BaseModel):
     """Who saw it, if a gap or an error of these alone could look the same. Each would do alone."""
 
     def is_of(self, *rules: str) -> bool:
-        """Return whether it belongs to one of these rules.
+        """Return whether the finding belongs to one of `rules`, or to a rule below one.
 
         Example:
             finding.is_of("I6", "limit.reads")
@@ -39,7 +39,7 @@ class Finding(BaseModel):
         return any(f"{self.rule}.".startswith(f"{rule}.") for rule in rules)
 
     def is_about(self, subject: str) -> bool:
-        """Return whether a regular expression matches the whole subject.
+        """Return whether the regular expression `subject` matches the finding's whole subject.
 
         The name of an objective may stand before it. A finding of a test's body also has its
         reason, and one of a log its text.
@@ -51,17 +51,17 @@ class Finding(BaseModel):
         return not subject or any(re.fullmatch(subject, name) for name in names)
 
     def seen_by(self, *witnesses: Witness) -> Self:
-        """Return it with its witnesses."""
+        """Return a copy of the finding with `witnesses`."""
         return self.model_copy(update={"witnesses": witnesses})
 
     @property
     def length_s(self) -> float:
-        """The length of its period; 0 if an end is not known."""
+        """The length of the finding's period; 0 if an end is not known."""
         return 0.0 if self.from_s is None or self.until_s is None else self.until_s - self.from_s
 
     @property
     def excess_s(self) -> float:
-        """For how long it lasted beyond its limit."""
+        """For how long the finding lasted beyond its limit."""
         return self.length_s and self.length_s - (self.limit or 0.0)
 
 
@@ -72,5 +72,5 @@ class Doubt(Finding):
     """What cannot be relied on from `from_s` to `until_s`."""
 
     def blinding(self, *parts: str) -> Self:
-        """Return it with what cannot be relied on."""
+        """Return a copy of the doubt that names `parts` as not to be relied on."""
         return self.model_copy(update={"blinds": parts})

@@ -13,18 +13,22 @@ from quorate.record.timeline import Record
 
 
 def with_power(record: Record) -> Record:
-    """Return the record with changes of power. They prove no fencing, but explain a silence."""
+    """Return `record` with inferred changes of power, if its target reports none.
+
+    They prove no fencing, but explain a silence.
+    """
     if record.offers(POWER_LOG.name):
         return record
-    changes = (change for node in record.opened.nodes for change in _changes(record, node))
+    changes = (change for node in record.opened.nodes for change in _inferred_changes(record, node))
     return Record([*record.events, *changes])
 
 
-def _changes(record: Record, node: str) -> Iterator[PowerChange]:
+def _inferred_changes(record: Record, node: str) -> Iterator[PowerChange]:
+    """Yield a stop and a start of `node` between its boots, and a stop if it ends fenced."""
     boots = lives_of(record, node)
     fenced_s = [line.at_s for line, target in confirmations(record) if target == node]
     for number, (first_s, life) in enumerate(boots, start=1):
-        next_s = boots[number][0] if boots[number:] else inf
+        next_s = boots[number][0] if number < len(boots) else inf
         last_s = _last_sign_s(record, life, first_s, next_s)
         if next_s < inf or any(at_s >= last_s for at_s in fenced_s):
             yield PowerChange(at_s=last_s, node=node, change="stopped")
@@ -33,11 +37,13 @@ def _changes(record: Record, node: str) -> Iterator[PowerChange]:
 
 
 def _last_sign_s(record: Record, life: Life, first_s: float, next_s: float) -> float:
-    """Return its last report, or the time of a fault that came before the next one was due."""
+    """Return the last report of `life`, or a fault's time that came before the next was due."""
     events: list[JournalLine | ClockReading] = [*record.of(JournalLine), *record.of(ClockReading)]
     samples_s = lives(record).get(life, [])
-    signs_s = [*samples_s, *(e.at_s for e in events if life_of(e) == life)]
+    signs_s = [*samples_s, *(event.at_s for event in events if life_of(event) == life)]
     last_s = max((at_s for at_s in signs_s if at_s < next_s), default=first_s)
     due_s = min(next_s, last_s + AGENTS.limits.longest_hole_s if samples_s else inf)
-    faults_s = (f.at_s for f in record.faults if life.node in effects_of(record, f).leave)
+    faults_s = (
+        fault.at_s for fault in record.faults if life.node in effects_of(record, fault).leave
+    )
     return next((at_s for at_s in faults_s if last_s < at_s < due_s), last_s)

@@ -38,7 +38,7 @@ RESULT = r"Result of (?#Result of ){action} operation for {resource} on {node}: 
 FENCING = (
     r"Operation (?#peration '|ration reb|ration off){fence} (?:of|targeting) {node} (?:by|on) "
 )
-OF_OPERATIONS: Table = {
+OPERATION_MESSAGES: Table = {
     Kind.BEGUN: (
         r"Initiating (?:\w+ operation|action \d+: \w+) {key} (?:locally )?on {node}",
         r"Asking \S+ to execute {key} on {node}",
@@ -102,7 +102,7 @@ OF_OPERATIONS: Table = {
     ),
     Kind.ACTIVE_TWICE: (r"(?:\S+ r|R)esource {resource} (?:\S+ )?(?:is|might be) active on \d+ n",),
 }
-OF_FENCING: Table = {
+FENCING_MESSAGES: Table = {
     Kind.UNCLEAN: (
         (
             r"(?:\w+ n|N)ode {node} (?:will be fenced|is unclean)(?: \(.*\))?(?::| because)? "
@@ -154,7 +154,7 @@ OF_FENCING: Table = {
     Kind.SURVIVED: (r"We were alleged?ly just fenced",),
     Kind.NO_DEVICE: (r"Resource start-up disabled since no",),
 }
-OF_MEMBERSHIP: Table = {
+MEMBERSHIP_MESSAGES: Table = {
     Kind.STARTING: (r"(?:\[MAIN *\] )?Corosync Cluster Engine \S+ (?:starting up|started)",),
     Kind.MEMBERS: (r"\[QUORUM\] Members\[(?P<count>\d+)\](?::(?P<ids>(?: \d+)*))?",),
     Kind.DROPPED: (
@@ -227,7 +227,7 @@ OF_MEMBERSHIP: Table = {
     ),
     Kind.CRASHED: (r".{0,40}Rebooting system",),
 }
-OF_SYSTEM: Table = {
+SYSTEM_MESSAGES: Table = {
     Kind.BOOTED: (
         r"(?P<detail>Linux) version \d(?#Linux version)|Reached target .*System Initialization",
     ),
@@ -274,12 +274,12 @@ OF_SYSTEM: Table = {
     Kind.LIBVIRT_STOPPED: (r"Stopped {libvirt}",),
     Kind.LIBVIRT_STARTED: (r"Start\w+ {libvirt}",),
 }
-OF_HELPERS: Table = {
+HELPER_MESSAGES: Table = {
     Kind.DUMPING: (r"(?:\[debug\]: )?received valid message from",),
     Kind.CONSTRAINED: (r".*(?:[Pp]laced|already has) (?:the )?constraint '(?P<detail>[^']+)",),
     Kind.UNCONSTRAINED: (r".*Removed constraint '(?P<detail>[^']+)",),
 }
-OF_VMS: Table = {
+VM_MESSAGES: Table = {
     Kind.VM_DIED: (
         r"shutting down, reason=(?P<detail>crashed)(?#=crashed)",
         r".*(?:End of file from (?:qemu )?monitor|(?i:qemu) unexpectedly closed the monitor)",
@@ -300,24 +300,27 @@ STACK = (
 )
 VIRTUALIZATION = ("libvirt", "virtqemud", "qemu")
 TABLES = {
-    STACK: OF_OPERATIONS | OF_FENCING | OF_MEMBERSHIP,
-    ("kernel", "systemd", "rsyslogd"): OF_SYSTEM,
-    ("fence_kdump", "crm-fence-peer", "crm-unfence-peer"): OF_HELPERS,
-    (*VIRTUALIZATION, "VirtualDomain"): OF_VMS,
+    STACK: OPERATION_MESSAGES | FENCING_MESSAGES | MEMBERSHIP_MESSAGES,
+    ("kernel", "systemd", "rsyslogd"): SYSTEM_MESSAGES,
+    ("fence_kdump", "crm-fence-peer", "crm-unfence-peer"): HELPER_MESSAGES,
+    (*VIRTUALIZATION, "VirtualDomain"): VM_MESSAGES,
 }
 """By the beginning of a program's name. The first row that matches counts."""
 
 
 def signs() -> list[bytes]:
-    """Return the words in the comments of all rows."""
-    patterns = (row for table in TABLES.values() for own in table.values() for row in own)
+    """Return the words by which `explain` finds lines in a large log: the rows' `(?#word)`s."""
+    patterns: list[str] = []
+    for table in TABLES.values():
+        for wordings in table.values():
+            patterns += wordings
     comments = re.findall(r"\(\?#([^)]+)\)", "".join(patterns))
     return [*dict.fromkeys("|".join(comments).encode().split(b"|"))]
 
 
 @cache
 def rows(programs: tuple[str, ...]) -> list[tuple[Kind, re.Pattern[str]]]:
-    """Return the patterns of one of the tables."""
+    """Return each kind and compiled pattern in the table for `programs`, a key of `TABLES`."""
     return [
         (kind, re.compile(re.sub(r"\{[a-z]+\}", lambda field: FIELDS[field[0]], pattern)))
         for kind, patterns in TABLES[programs].items()

@@ -58,62 +58,71 @@ class Scope:
 
 
 def terms_of(record: Record, service: str) -> Terms:
-    """Return the terms of a service or a store."""
+    """Return the terms of the client of `service`, such as its patience; or the defaults."""
     return record.opened.services.get(service) or Terms()
 
 
-def _own_limits(record: Record, service: str) -> Watching | None:
-    """Return the limits of a client that waits for each answer: its timeout, then a pause."""
+def _client_limits(record: Record, service: str) -> Watching | None:
+    """Return the limits for the client of `service`, which waits for each answer; or None."""
     terms = record.opened.services.get(service)
     return Watching(longest_hole_s=WRITES.limits.longest_hole_s * terms.patience) if terms else None
 
 
-def _reads(record: Record) -> Iterator[Watched]:
+def _watched_reads(record: Record) -> Iterator[Watched]:
+    """Yield each guest and each service, with the times of the reads sent to it."""
     for guest in record.opened.guests:
-        held_s = [e.at_s for e in record.of(ReadHeld) if e.guest == guest]
-        asked_s = [e.at_s for e in record.of(Read) if e.guest == guest]
+        held_s = [read.at_s for read in record.of(ReadHeld) if read.guest == guest]
+        asked_s = [read.at_s for read in record.of(Read) if read.guest == guest]
         yield Watched(guest, asked_s, held_s=held_s)
     for service in record.opened.services:
-        asked_s = [e.at_s for e in record.of(ServiceRead) if e.service == service]
-        yield Watched(service, asked_s, limits=_own_limits(record, service))
+        asked_s = [read.at_s for read in record.of(ServiceRead) if read.service == service]
+        yield Watched(service, asked_s, limits=_client_limits(record, service))
 
 
 def pinged(record: Record) -> list[str]:
     """Return the guests that get pings. The firewall of the user's own VM may drop them."""
-    own = {name for name, guest in record.topology.guests.items() if guest.image}
-    return [name for name in record.opened.guests if name not in own]
+    with_own_image = {name for name, guest in record.topology.guests.items() if guest.image}
+    return [name for name in record.opened.guests if name not in with_own_image]
 
 
-def _echoes(record: Record) -> Iterator[Watched]:
+def _watched_pings(record: Record) -> Iterator[Watched]:
+    """Yield each guest that gets pings, with their times."""
     for guest in pinged(record):
-        yield Watched(guest, [e.at_s for e in record.of(IcmpSample) if e.guest == guest])
+        yield Watched(guest, [ping.at_s for ping in record.of(IcmpSample) if ping.guest == guest])
 
 
-def _writes(record: Record) -> Iterator[Watched]:
+def _watched_writes(record: Record) -> Iterator[Watched]:
+    """Yield each store, with the times of the writes sent to it."""
     for store in record.opened.stores:
-        sent_s = [e.at_s for e in record.of(Write) if e.store == store]
-        yield Watched(store, sent_s, limits=_own_limits(record, store))
+        sent_s = [write.at_s for write in record.of(Write) if write.store == store]
+        yield Watched(store, sent_s, limits=_client_limits(record, store))
 
 
-def _loads(record: Record) -> Iterator[Watched]:
+def _watched_loads(record: Record) -> Iterator[Watched]:
+    """Yield each node, with the times at which its load on the host was measured."""
     for node in record.opened.nodes:
-        loads = [e.at_s for e in record.of(HostLoad) if node in e.waited and node in e.stalled_s]
+        loads = [
+            load.at_s
+            for load in record.of(HostLoad)
+            if node in load.waited and node in load.stalled_s
+        ]
         yield Watched(node, loads, [*off(record, node), *suspended(record, node)])
 
 
-def _samples(record: Record) -> Iterator[Watched]:
+def _watched_agents(record: Record) -> Iterator[Watched]:
+    """Yield each data node, with the times of its agent's samples, and when none is due."""
     for node in record.opened.data_nodes:
         exempt = [*off(record, node), *suspended(record, node), *away(record, node)]
         exempt += [*booting(record, node), *blinded(record, node), *shutting_down(record, node)]
-        samples = [e.at_s for e in record.of(NodeSample) if e.node == node]
+        samples = [sample.at_s for sample in record.of(NodeSample) if sample.node == node]
         yield Watched(node, samples, exempt)
 
 
-READS = Scope("http_probe", Watching(longest_hole_s=1, least_hz=10), _reads, "reads")
-ECHOES = Scope("icmp_probe", Watching(longest_hole_s=1, least_hz=9), _echoes, "reads")
-WRITES = Scope("write_workload", Watching(longest_hole_s=4), _writes, "writes")
-HOST_LOAD = Scope("host_load", Watching(longest_hole_s=3), _loads)
-AGENTS = Scope(AGENT, Watching(longest_hole_s=3), _samples)
+READS = Scope("http_probe", Watching(longest_hole_s=1, least_hz=10), _watched_reads, "reads")
+ECHOES = Scope("icmp_probe", Watching(longest_hole_s=1, least_hz=9), _watched_pings, "reads")
+WRITES = Scope("write_workload", Watching(longest_hole_s=4), _watched_writes, "writes")
+HOST_LOAD = Scope("host_load", Watching(longest_hole_s=3), _watched_loads)
+AGENTS = Scope(AGENT, Watching(longest_hole_s=3), _watched_agents)
 JOURNALS = Scope("journals", Watching(longest_hole_s=3))
 CONSOLES = Scope("consoles", Watching(longest_hole_s=60))
 POWER_LOG = Scope("power_log", Watching(longest_hole_s=60))
@@ -126,7 +135,7 @@ OBSERVERS = (
 
 
 def booting(record: Record, node: str) -> Iterator[Stretch]:
-    """Yield the period from each power-on until an agent is required.
+    """Yield the period from each power-on of `node` until an agent is required.
 
     No agent is required before Pacemaker's controller has joined: it starts nothing until then.
     """
@@ -135,8 +144,8 @@ def booting(record: Record, node: str) -> Iterator[Stretch]:
     for change in record.of(PowerChange):
         if change.node == node and change.change == STARTED:
             no_later_s = change.at_s + BOOTING_S
-            member_s = next((s for s in members_s if s > change.at_s), no_later_s)
-            join_s = next((s for s in joined_s if s > change.at_s), change.at_s)
+            member_s = next((at_s for at_s in members_s if at_s > change.at_s), no_later_s)
+            join_s = next((at_s for at_s in joined_s if at_s > change.at_s), change.at_s)
             required_s = max(member_s + JOINING_S, join_s)
             yield Stretch(change.at_s, min(required_s, no_later_s))
 
@@ -157,5 +166,6 @@ def shutting_down(record: Record, node: str) -> Iterator[Stretch]:
 
 
 def _next_loss_s(record: Record, node: str, since_s: float, otherwise_s: float) -> float:
+    """Return the first loss of power of `node` from `since_s` on, or else `otherwise_s`."""
     losses_s = (loss.from_s for loss in losses_of_power(record, node))
     return next((at_s for at_s in losses_s if at_s >= since_s), otherwise_s)

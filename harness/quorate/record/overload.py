@@ -14,10 +14,12 @@ def is_load(fault: FaultInjecting) -> bool:
 
 
 def hangs(record: Record, node: str) -> bool:
-    """Return whether a node was silent at the end of the observation, with a load still on it."""
+    """Return whether `node` was silent at the end of the observation, with a load still on it."""
     end_s = record.observed_until_s
-    loads = (one for one in record.faults if is_load(one) and node in one.victims)
-    is_loaded = any((record.lifted_s(one) or end_s) >= end_s for one in loads)
-    heard_s = [one.at_s for one in record.of(NodeLoad) if one.node == node and one.at_s <= end_s]
+    loads = (fault for fault in record.faults if is_load(fault) and node in fault.victims)
+    is_loaded = any((record.lifted_s(fault) or end_s) >= end_s for fault in loads)
+    heard_s = [
+        load.at_s for load in record.of(NodeLoad) if load.node == node and load.at_s <= end_s
+    ]
     has_power = all(loss.from_s > end_s for loss in losses_of_power(record, node))
     return is_loaded and has_power and max(heard_s, default=end_s) < end_s - SILENT_S

@@ -33,11 +33,11 @@ class Stretch(NamedTuple):
         return self.until_s - self.from_s
 
     def has(self, moment_s: float) -> bool:
-        """Return whether the moment is in the period."""
+        """Return whether `moment_s` is in the period."""
         return self.from_s <= moment_s <= self.until_s
 
     def covered_s(self, others: Iterable[Stretch]) -> float:
-        """Return how much of the period the others cover. Each second counts once."""
+        """Return how much of the period `others` cover. Each second counts once."""
         covered_s, since_s = 0.0, self.from_s
         for from_s, until_s in sorted(others):
             covered_s += max(0.0, min(until_s, self.until_s) - max(from_s, since_s))
@@ -66,8 +66,12 @@ def losses_of_power(record: Record, node: str) -> list[Stretch]:
 
 
 def power_loss_s(record: Record, node: str, since_s: float) -> float | None:
-    """Return when the hypervisor first reported a loss of power from that moment on, or None."""
-    changes = (e for e in record.of(PowerChange) if e.node == node and e.change in POWER_LOST)
+    """Return when the hypervisor first reported `node` without power from `since_s` on, or None."""
+    changes = (
+        change
+        for change in record.of(PowerChange)
+        if change.node == node and change.change in POWER_LOST
+    )
     return next((change.at_s for change in changes if change.at_s >= since_s), None)
 
 
@@ -100,7 +104,9 @@ def away(record: Record, node: str) -> list[Stretch]:
 
 def is_gone(record: Record, node: str) -> bool:
     """Return whether the node has no power at the end, or need not have returned by then."""
-    return any(s.until_s >= record.end_s for s in (*off(record, node), *away(record, node)))
+    return any(
+        period.until_s >= record.end_s for period in (*off(record, node), *away(record, node))
+    )
 
 
 def is_silent(timeline: Timeline, node: str) -> bool:
@@ -122,7 +128,11 @@ def awaits_agent(timeline: Timeline, node: str) -> bool:
     if not losses or timeline.knows(ObservationEnds):
         return False
     readings = timeline.of(ClockReading)
-    logins_s = [e.at_s for e in readings if (e.node, e.reader) == (node, "node_agent")]
+    logins_s = [
+        reading.at_s
+        for reading in readings
+        if (reading.node, reading.reader) == (node, "node_agent")
+    ]
     lost_s, back_s = losses[-1]
     return bool(logins_s) and logins_s[-1] < lost_s and lab_time.now_s() < back_s + BOOT_S
 
@@ -140,11 +150,13 @@ def _periods(
 
     The first one began at `since_s`, if that is given.
     """
-    found: list[Stretch] = []
-    for change in (change for change in changes if change.node == node):
+    periods: list[Stretch] = []
+    for change in changes:
+        if change.node != node:
+            continue
         if since_s is None and change.change in begins:
             since_s = change.at_s
         elif since_s is not None and change.change in ends:
-            found.append(Stretch(since_s, change.at_s))
+            periods.append(Stretch(since_s, change.at_s))
             since_s = None
-    return found if since_s is None else [*found, Stretch(since_s, end_s)]
+    return periods if since_s is None else [*periods, Stretch(since_s, end_s)]

@@ -33,12 +33,12 @@ class Replica:
 
     @property
     def states(self) -> str:
-        """Its states but the role, in one line."""
+        """The replica's states but the role, in one line, as `Connected UpToDate/UpToDate`."""
         return f"{self.connection} {self.disk}/{self.peer_disk} {self.held}".rstrip()
 
     @property
     def writable(self) -> bool:
-        """Whether its node may write to it. Each storage calls that role `Primary`."""
+        """Whether the node may write to the replica. Each storage calls that role `Primary`."""
         return self.role == "Primary"
 
 
@@ -56,7 +56,7 @@ class Member:
 
     @property
     def well(self) -> bool:
-        """Whether it is online, clean, and not joining."""
+        """Whether the node is online, clean, and not joining."""
         return self.online and not (self.unclean or self.pending)
 
 
@@ -76,7 +76,7 @@ class Resource:
 
     @property
     def busy(self) -> bool:
-        """Whether an action on it is pending, or it is in a transient role."""
+        """Whether an action on the resource is pending, or it is in a transient role."""
         return bool(self.pending) or self.role not in (
             "Started",
             "Stopped",
@@ -96,12 +96,14 @@ class Fencing:
     completed: str
 
     def is_merged_with(self, other: Fencing) -> bool:
-        """Return whether both are one fencing, for which two programs have asked."""
+        """Return whether this and `other` are one fencing, for which two programs have asked."""
         try:
-            own, others = (datetime.fromisoformat(f.completed[:19]) for f in (self, other))
+            end, other_end = (
+                datetime.fromisoformat(fencing.completed[:19]) for fencing in (self, other)
+            )
         except ValueError:  # it has not ended
             return False
-        return self.target == other.target and abs(own - others) <= MERGED
+        return self.target == other.target and abs(end - other_end) <= MERGED
 
 
 @dataclass(frozen=True)
@@ -130,9 +132,17 @@ class Pacemaker:
     barred: tuple[Barred, ...] = ()
 
     def times_fenced(self, node: str, status: str = "success") -> int:
-        """Count the fencings of a node with that result."""
-        found = [f for f in self.fencings if (f.target, f.status) == (node, status)]
-        return sum(not any(map(f.is_merged_with, found[:place])) for place, f in enumerate(found))
+        """Count the fencings of `node` with the result `status`. Merged requests count once."""
+        fencings = [
+            fencing
+            for fencing in self.fencings
+            if (fencing.target, fencing.status) == (node, status)
+        ]
+        count = 0
+        for index, fencing in enumerate(fencings):
+            if not any(map(fencing.is_merged_with, fencings[:index])):
+                count += 1
+        return count
 
 
 @dataclass(frozen=True)

@@ -52,7 +52,7 @@ class Record:
     """
 
     def __init__(self, events: Iterable[Event]) -> None:
-        self.events: Sequence[Event] = sorted(_as_written(events), key=attrgetter("at_s"))
+        self.events: Sequence[Event] = sorted(_with_kernel_order(events), key=attrgetter("at_s"))
         self.measures: dict[Any, Any] = {}
         """Results of functions with `once`."""
         self._by_type: dict[type[Event], list[Event]] = {}
@@ -77,23 +77,23 @@ class Record:
         Raises:
             Damaged: there is none.
         """
-        if found := self.of(Opened):
-            return found[0]
+        if events := self.of(Opened):
+            return events[0]
         raise Damaged("the record has no `opened` event")
 
     @cached_property
     def topology(self) -> Topology:
-        """What the cluster is."""
+        """The topology of the tested cluster: its nodes, votes, fencing and guests."""
         return self.opened.topology or earlier_topology(self.opened)
 
     def offers(self, *observers: str) -> bool:
-        """Return whether the target could offer all these observers."""
+        """Return whether the target could offer all `observers`."""
         return not any(name in self.opened.unoffered for name in observers)
 
     @cached_property
     def settled_s(self) -> float:
         """When observation became complete: the `Settled` event, else the record's beginning."""
-        return next((e.at_s for e in self.of(Settled)), self.opened.at_s)
+        return next((event.at_s for event in self.of(Settled)), self.opened.at_s)
 
     @cached_property
     def end_s(self) -> float:
@@ -104,7 +104,7 @@ class Record:
     @cached_property
     def observed_until_s(self) -> float:
         """When observation ended: the `ObservationEnds` event, else the record's end."""
-        return next((e.at_s for e in self.of(ObservationEnds)), self.end_s)
+        return next((event.at_s for event in self.of(ObservationEnds)), self.end_s)
 
     @cached_property
     def ended_well(self) -> bool:
@@ -128,13 +128,13 @@ class Record:
 
     def lifted_s(self, fault: FaultInjecting) -> float | None:
         """Return when the fault was lifted or had ended by itself, or None if it was not."""
-        own = (e for e in self.of(FaultStep) if e.fault == fault.fault)
-        lifts = (e for e in own if e.step in OVER)
+        steps = (step for step in self.of(FaultStep) if step.fault == fault.fault)
+        lifts = (step for step in steps if step.step in OVER)
         return next((lift.at_s for lift in lifts if lift.at_s >= fault.at_s), None)
 
 
-def _as_written(events: Iterable[Event]) -> Iterator[Event]:
-    """Yield the events, and date no line of a kernel before the line that it wrote earlier.
+def _with_kernel_order(events: Iterable[Event]) -> Iterator[Event]:
+    """Yield `events`, and date no line of a kernel before the line that it wrote earlier.
 
     A trace is recognized by the order of its lines.
     """
@@ -160,13 +160,14 @@ def once[**P, T](
     """
 
     @wraps(measure)
-    def measured(record: Record, /, *args: P.args, **kwargs: P.kwargs) -> T:
+    def cached(record: Record, /, *args: P.args, **kwargs: P.kwargs) -> T:
+        """Return the result that `record` has stored for these arguments, or calculate it."""
         key = (measure, args, *kwargs.items())
         if key not in record.measures:
             record.measures[key] = measure(record, *args, **kwargs)
         return cast(T, record.measures[key])
 
-    return measured
+    return cached
 
 
 class Timeline:
@@ -198,7 +199,10 @@ class Timeline:
         return event
 
     def _append(self, file: BinaryIO, line: bytes) -> None:
-        """After an error, nothing more is written: the record is then cut off, and has no hole."""
+        """Write `line` to `file` at once. Raise LabError if that fails.
+
+        After an error, nothing more is written: the record is then cut off, and has no hole.
+        """
         try:
             file.write(line)
             file.flush()
@@ -227,7 +231,7 @@ class Timeline:
         return cast(list[E], sorted(chosen, key=attrgetter("at_s")))
 
     def knows(self, kind: type[Event]) -> bool:
-        """Return whether an event of that type was noted. Takes constant time."""
+        """Return whether an event of the type `kind` was noted. Takes constant time."""
         return kind in self._by_type
 
     def record(self) -> Record:
@@ -248,7 +252,7 @@ class Timeline:
         """Add an event to a closed record, and close it again."""
         self.close()
         with self._lock:
-            self._events = [e for e in self._events if not isinstance(e, Closed)]
+            self._events = [earlier for earlier in self._events if not isinstance(earlier, Closed)]
             del self._by_type[Closed]
             if self._path:
                 write_bytes(self._path, b"".join(map(line_of, self._events)))
@@ -274,10 +278,10 @@ def read(file: Path) -> Record:
         raise Damaged(f"{file.name}: cannot be read ({error.strerror})") from None
     if lines == [b""]:
         raise Damaged(f"{file.name}: empty")
-    events = [_event(file, number, line) for number, line in enumerate(lines[:-1], start=1)]
+    events = [_parse_event(file, number, line) for number, line in enumerate(lines[:-1], start=1)]
     if lines[-1]:
         raise Damaged(f"{file.name}, line {len(lines)}: cut short")
-    if not _opens(events):
+    if not _begins_with_opened(events):
         raise Damaged(f"{file.name}, line 1: not an `opened` event")
     if sum(isinstance(event, Opened) for event in events) > 1:
         raise Damaged(f"{file.name}: two records in one file")
@@ -288,7 +292,7 @@ def read(file: Path) -> Record:
     return Record(events)
 
 
-def _opens(events: Sequence[Event]) -> bool:
+def _begins_with_opened(events: Sequence[Event]) -> bool:
     """Return whether `Opened` comes first, but for what a fixture saw of the cluster earlier."""
     for number, event in enumerate(events):
         if isinstance(event, Opened):
@@ -296,20 +300,22 @@ def _opens(events: Sequence[Event]) -> bool:
     return False
 
 
-def _event(file: Path, number: int, line: bytes) -> Event:
+def _parse_event(file: Path, number: int, line: bytes) -> Event:
+    """Return the event in `line`, which is line `number` of `file`. Raise Damaged if it is bad."""
     try:
         event = EVENT.validate_json(line)
     except ValidationError as error:
         errors = error.errors(include_url=False, include_context=False)
-        first = min(errors, key=lambda found: "format" not in found["loc"])
+        first = min(errors, key=lambda problem: "format" not in problem["loc"])
         if "format" in first["loc"]:
             known = f"{FORMATS[0]} to {FORMATS[-1]}"
             why = f"of format {first['input']!r}, this reader knows {known}"
         else:
             key = ".".join(map(str, first["loc"][1:]))
-            why = f"damaged ({key + ': ' if key else ''}{first['msg']})"
+            why = f"damaged ({key}: {first['msg']})" if key else f"damaged ({first['msg']})"
         raise Damaged(f"{file.name}, line {number}: {one_line(why)}") from None
-    for key in ("at_s", *(["format"] if isinstance(event, Opened) else [])):
+    required_keys = ("at_s", "format") if isinstance(event, Opened) else ("at_s",)
+    for key in required_keys:
         if key not in event.model_fields_set:
             raise Damaged(f"{file.name}, line {number}: damaged ({key}: missing)")
     return event

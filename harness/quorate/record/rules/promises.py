@@ -1,5 +1,5 @@
 """The rules of a test's own promises: its body, its limits, and services that stay out."""
-# ruff: noqa: D103, ARG001
+# ruff: noqa: ARG001
 
 from collections.abc import Sequence
 
@@ -22,6 +22,7 @@ def with_restart(restart_s: float) -> str:
 
 @rule("expected", TIMING | By.FAULT_UNPROVED, period="lasted")
 def expected(f: Finding, *, reason: str) -> str:
+    """Word the finding that the test's body failed, which is its `reason`."""
     return reason
 
 
@@ -37,9 +38,10 @@ def reads(
     after_s: Sequence[float] = (),
     restart_s: float = 0.0,
 ) -> str:
-    subject = f"{objective} {f.subject} {_service(f)}"
+    """Word the outages of a guest's reads, pings or writes beside the limits of `objective`."""
+    subject = f"{objective} {f.subject} {_service_word(f)}"
     if f.value is None:
-        no_store = _service(f) == "writes" and "." not in f.subject
+        no_store = _service_word(f) == "writes" and "." not in f.subject
         return f"{subject}: {'no store' if no_store else 'nothing asked'}"
     text = f"longest outage {beside(f.value, f.limit)} s"
     text += f" (limit {f.limit:.4g} s{with_restart(restart_s)})"
@@ -57,6 +59,7 @@ writes = rule("limit.writes", TIMING, period="lasted")(reads.write)
 
 @rule("limit.lost_writes")
 def lost_writes(f: Finding, *, objective: str, stores: dict[str, int] | None = None) -> str:
+    """Word the number of a guest's lost writes beside the limit of `objective`."""
     subject = f"{objective} {f.subject} lost writes"
     if f.value is None:
         return f"{subject}: nothing written"
@@ -66,12 +69,14 @@ def lost_writes(f: Finding, *, objective: str, stores: dict[str, int] | None = N
 
 @rule("limit.phase", TIMING, period="lasted")
 def in_phase(f: Finding, *, objective: str, phase: str) -> str:
+    """Word the length of a failover's `phase` beside the limit of `objective`."""
     length = "not seen" if f.value is None else f"{beside(f.value, f.limit)} s"
     return f"{objective} {f.subject} {phase}: {length} (limit {f.limit:.4g} s)"
 
 
 @rule("limit.redundant", TIMING, period="lasted")
 def redundant(f: Finding, *, objective: str, spared_s: float = 0.0) -> str:
+    """Word the time until a guest was redundant again beside the limit of `objective`."""
     length = (
         "not seen" if f.value is None else f"{beside(f.value, f.limit)} s (limit {f.limit:.4g} s)"
     )
@@ -82,8 +87,9 @@ def redundant(f: Finding, *, objective: str, spared_s: float = 0.0) -> str:
 
 @rule("unended.reads", TIMING | By.FAULT_LEFT, period="lasted")
 def unended_reads(f: Finding, *, resolution_s: float) -> str:
+    """Word the finding that an outage of reads, pings or writes was not over at the end."""
     outage = f"an outage of {f.length_s:.2f} s (± {resolution_s:.2f} s)"
-    return f"{f.subject} {_service(f)}: {outage}, and not over"
+    return f"{f.subject} {_service_word(f)}: {outage}, and not over"
 
 
 unended_echoes = rule("unended.echoes", TIMING | By.FAULT_LEFT, period="lasted")(
@@ -99,8 +105,10 @@ no_write = rule("no_write", TIMING)(
 
 @rule("unread", TIMING & ~By.CAUSE)
 def unread(f: Finding, *, problem: str) -> str:
+    """Word the finding that a store cannot be read at the end, because of `problem`."""
     return f"{f.subject}: cannot be read at the end ({problem})"
 
 
-def _service(f: Finding) -> str:
+def _service_word(f: Finding) -> str:
+    """Return "reads", "writes" or "pings", from the name of the finding's rule."""
     return f.rule.partition(".")[2].replace("echoes", "pings")

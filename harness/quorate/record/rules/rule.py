@@ -67,6 +67,7 @@ class Rule[F: Finding, **P]:
         *_: P.args,
         **facts: P.kwargs,
     ) -> F:
+        """Return a finding of this rule about `subject`, with `facts` for its sentence."""
         from_s, until_s = when if isinstance(when, tuple) else (when, when)
         stored: dict[str, Any] = {name.removesuffix("_"): fact for name, fact in facts.items()}
         return self.kind(
@@ -95,18 +96,18 @@ class Rule[F: Finding, **P]:
 def rules_in(*modules: ModuleType) -> dict[str, Rule[Any, ...]]:
     """Return the rules of these modules by their names."""
     values = (value for module in modules for value in vars(module).values())
-    return {one.name: one for one in values if isinstance(one, Rule)}
+    return {value.name: value for value in values if isinstance(value, Rule)}
 
 
 def rule[**P](
     name: str, by: By = By.NOTHING, *, period: Period = "began"
 ) -> Callable[[Callable[Concatenate[Finding, P], str]], Rule[Finding, P]]:
-    """Make a rule of the function that words its findings."""
+    """Return a decorator that makes the rule `name` of the function that words its findings."""
     return lambda write: Rule(name, Finding, write, by, period)
 
 
 def doubt[**P](name: str) -> Callable[[Callable[Concatenate[Finding, P], str]], Rule[Doubt, P]]:
-    """Make a rule of the function that words its doubts."""
+    """Return a decorator that makes the rule `name` of the function that words its doubts."""
     return lambda write: Rule(name, Doubt, write)
 
 
@@ -116,10 +117,10 @@ def says(text: str) -> Callable[[Finding], str]:
 
 
 def both(names: list[str]) -> str:
-    """Return `alpha and bravo`."""
+    """Return `names` joined by "and", as `alpha and bravo`."""
     return " and ".join(names)
 
 
 def placed(subject: str, nodes: list[str]) -> str:
-    """Return `web on alpha`, or the subject alone."""
+    """Return `subject` with its `nodes`, as `web on alpha`; without nodes, `subject` alone."""
     return f"{subject} on {both(nodes)}" if nodes else subject
