@@ -25,28 +25,32 @@ DELAYS_S = (0, 2, 5, 10)
 
 
 class Pair(NamedTuple):
-    """What a step covers."""
+    """What a step covers: a kind of fault, and the state of the cluster that it meets."""
 
     fault: str
     state: str
 
 
 def choices(state: State) -> Iterator[tuple[Pair, Step]]:
-    """Yield each possible next step."""
+    """Yield each step that may follow in `state`, after the pair that it would cover."""
     moments: list[Moment | int] = ["rest"]
-    moments += ["recovery", *DELAYS_S, *state.moments()] if state.faults else []
+    if state.faults:
+        moments += ["recovery", *DELAYS_S, *state.moments()]
     last, fitting = None, list[tuple[str, ShellFault]]()
     for when in moments:
-        met = state.at(when)
-        if met != last:  # most moments meet the same state
-            faults = (*_of_nodes(met), *_of_guests(met))
-            last, fitting = met, [(kind, fault) for kind, fault in faults if _fits(met, fault)]
+        met_state = state.at(when)
+        if met_state != last:  # most moments meet the same state
+            faults = (*_node_faults(met_state), *_guest_faults(met_state))
+            last, fitting = (
+                met_state,
+                [(kind, fault) for kind, fault in faults if _can_inject(met_state, fault)],
+            )
         for kind, fault in fitting:
-            yield Pair(kind, _name(met, when)), Step(fault, when)
+            yield Pair(kind, _state_name(met_state, when)), Step(fault, when)
 
 
 def pairs_of(topology: Topology, schedule: Schedule) -> list[Pair]:
-    """Return what each step covers, up to the first one that is not possible."""
+    """Return the pair that each step of `schedule` covers, up to the first impossible one."""
     pairs = []
     for state, step in states(topology, schedule):
         pair = next((pair for pair, possible in choices(state) if possible == step), None)
@@ -56,7 +60,8 @@ def pairs_of(topology: Topology, schedule: Schedule) -> list[Pair]:
     return pairs
 
 
-def _of_nodes(state: State) -> Iterator[tuple[str, ShellFault]]:
+def _node_faults(state: State) -> Iterator[tuple[str, ShellFault]]:
+    """Yield each fault of a machine or a node that the topology allows, after its kind."""
     topology = state.topology
     rings = tuple(dict.fromkeys(ring.network for ring in topology.rings))
     yield from (("power cut", PowerOff(node)) for node in topology.machines.values())
@@ -71,10 +76,11 @@ def _of_nodes(state: State) -> Iterator[tuple[str, ShellFault]]:
             yield "all links down", CarrierLoss(node, tuple(dict.fromkeys((*rings, "lan"))))
     for node in topology.data_nodes:
         yield "standby", Standby(node)
-        yield from (("one link down", CarrierLoss(node, (ring,))) for ring in rings if rings[1:])
+        if len(rings) > 1:
+            yield from (("one link down", CarrierLoss(node, (ring,))) for ring in rings)
 
 
-def _of_guests(state: State) -> Iterator[tuple[str, ShellFault]]:
+def _guest_faults(state: State) -> Iterator[tuple[str, ShellFault]]:
     """Yield the faults of each guest whose node is known, and that no fault keeps from a node."""
     topology = state.topology
     harms = [impact for impact in state.impacts if impact.outdates or impact.guests != "stay"]
@@ -95,11 +101,13 @@ def _of_guests(state: State) -> Iterator[tuple[str, ShellFault]]:
                 if has(topology, "one primary"):
                     yield "disk stalled", StalledReplica(peer, guest)
         if name in replicated(topology) and has(topology, "one primary"):
-            yield from (("disk failed", FailedReplica(n, guest)) for n in topology.nodes_of(guest))
+            yield from (
+                ("disk failed", FailedReplica(node, guest)) for node in topology.nodes_of(guest)
+            )
 
 
-def _fits(state: State, fault: ShellFault) -> bool:
-    """Return whether the fault says what must follow it, and can join those in place."""
+def _can_inject(state: State, fault: ShellFault) -> bool:
+    """Return whether `fault` says what must follow it, and can join those in place in `state`."""
     try:
         impacts = [*state.impacts, impact_of(fault, state.topology)]
     except Unsupported:
@@ -118,14 +126,15 @@ def _fits(state: State, fault: ShellFault) -> bool:
 
 
 def _clash(old: Fault, new: Fault) -> bool:
-    """Return whether a new fault would undo an old one, or both together are a third one."""
+    """Return whether the fault `new` would undo `old`, or both together are a third one."""
     if isinstance(old, CarrierLoss) and isinstance(new, CarrierLoss):
         return old.node == new.node or {*old.networks}.isdisjoint(new.networks)
     is_fragile = isinstance(old, KilledGuest | SlowResync | StalledReplica | FailedReplica)
     return old.victims == new.victims and (is_fragile or type(old) is type(new))
 
 
-def _name(state: State, when: Moment | int) -> str:
+def _state_name(state: State, when: Moment | int) -> str:
+    """Return the name of `state` at the moment `when` for the coverage table, as "node lost"."""
     if isinstance(when, int):
         return "reacting"
     if when != "rest":

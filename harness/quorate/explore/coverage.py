@@ -13,7 +13,7 @@ from quorate.plan.topology import Topology
 
 
 def possible_pairs(topology: Topology) -> set[Pair]:
-    """Return the pairs that two steps can reach. One guest stands for all."""
+    """Return the pairs of fault and state that two steps can reach. One guest stands for all."""
     healthy = State.healthy(topology)
     kinds = {
         (pair, step.fault.victims[0].name, getattr(step.fault, "networks", ())): step
@@ -31,8 +31,15 @@ def coverage(topology: Topology, covered: Counter[Pair]) -> Iterator[str]:
         "", *(state.replace(" ", "-") for state in states), box=None, padding=(0, 1, 0, 0)
     )
     for fault in faults:
-        pairs = (Pair(fault, state) for state in states)
-        table.add_row(fault, *(str(covered[pair] or "." * (pair in possible)) for pair in pairs))
-    Console(file=(text := io.StringIO()), width=1000, color_system=None).print(table)
+        cells = []
+        for state in states:
+            pair = Pair(fault, state)
+            if covered[pair]:
+                cells.append(str(covered[pair]))
+            else:
+                cells.append("." if pair in possible else "")
+        table.add_row(fault, *cells)
+    text = io.StringIO()
+    Console(file=text, width=1000, color_system=None).print(table)
     yield f"Covered so far: {len(covered)} of {len(possible)} pairs of fault and state (.: not yet)"
     yield from map(str.rstrip, text.getvalue().splitlines())

@@ -15,9 +15,10 @@ LENGTHS = {2: 4, 3: 3, 4: 2, 5: 1}
 
 
 def draw(topology: Topology, covered: Counter[Pair], random: Random) -> Schedule:
-    """Return a schedule. Each step has one of the pairs that were met least often."""
+    """Return a random schedule. Each step has one of the pairs that are `covered` least often."""
     state, met, steps = State.healthy(topology), Counter(covered), list[Step]()
-    for _ in range(*random.choices([*LENGTHS], [*LENGTHS.values()])):
+    [length] = random.choices(list(LENGTHS), list(LENGTHS.values()))
+    for _ in range(length):
         possible = [*choices(state)]
         if any(step.when in REVERTING for step in steps):  # each return of a node takes minutes
             possible = [(pair, step) for pair, step in possible if step.when not in REVERTING]
@@ -35,19 +36,31 @@ def shortened(
     topology: Topology, schedule: Schedule, fails: Callable[[Schedule], bool]
 ) -> Iterator[Schedule]:
     """Yield ever shorter schedules that fail. No step can be left out of the last one."""
-    while shorter := next(filter(fails, _parts(topology, schedule)), None):
+    while shorter := next(filter(fails, _shorter_candidates(topology, schedule)), None):
         yield (schedule := shorter)
 
 
-def _parts(topology: Topology, schedule: Schedule) -> Iterator[Schedule]:
-    """Yield each step alone, because that runs quickly, and then all steps but one."""
-    places = range(len(schedule))
-    alone = [[place] for place in reversed(places) if len(schedule) > 1]
-    but_one = [[kept for kept in places if kept != out] for out in places if len(schedule) > 2]
-    for part in (*alone, *but_one):
-        steps: Schedule = ()
-        for step in (schedule[place] for place in part):
-            longer = ((*steps, step), (*steps, replace(step, when="rest")))
-            steps = next((s for s in longer if len(pairs_of(topology, s)) == len(s)), steps)
-        if len(steps) == len(part):
-            yield steps
+def _shorter_candidates(topology: Topology, schedule: Schedule) -> Iterator[Schedule]:
+    """Yield each step of `schedule` alone, because that runs quickly, then all steps but one."""
+    selections: list[Schedule] = []
+    if len(schedule) > 1:
+        selections += [(step,) for step in reversed(schedule)]
+    if len(schedule) > 2:
+        selections += [schedule[:index] + schedule[index + 1 :] for index in range(len(schedule))]
+    for selection in selections:
+        if candidate := _with_possible_moments(topology, selection):
+            yield candidate
+
+
+def _with_possible_moments(topology: Topology, selection: Schedule) -> Schedule:
+    """Return `selection` with "rest" for each moment that no longer comes; () if impossible."""
+    steps: Schedule = ()
+    for step in selection:
+        for variant in (step, replace(step, when="rest")):
+            longer = (*steps, variant)
+            if len(pairs_of(topology, longer)) == len(longer):
+                steps = longer
+                break
+        else:
+            return ()
+    return steps

@@ -44,34 +44,36 @@ class ScheduleRun:
         with ExitStack() as in_place:
             for number, step in enumerate(steps, start=1):
                 with reporter.step(f"step {number} of {len(steps)}: {step}"):
-                    self._take(step, in_place)
+                    self._take_step(step, in_place)
             with reporter.step("reverting all, when the cluster has reacted"):
-                self._rest()
+                self._wait_for_reaction()
                 in_place.close()
         with reporter.step("waiting for the recovery"):
-            self._recover()
+            self._wait_for_recovery()
 
-    def _take(self, step: Step, in_place: ExitStack) -> None:
+    def _take_step(self, step: Step, in_place: ExitStack) -> None:
+        """Wait for the moment of `step`, and inject its fault. `in_place` will revert it."""
         trigger = self._trigger(step)
         if isinstance(step.when, int):
             lab_time.sleep(step.when)
         elif step.when in ("rest", *REVERTING):
-            self._rest()
+            self._wait_for_reaction()
         if step.when in REVERTING:
             in_place.close()
         if step.when == "recovery":
-            self._recover()
+            self._wait_for_recovery()
         try:
             in_place.enter_context(self._inject(step.fault, when=trigger))
         except Invalid:
             if trigger and step.when not in REVERTING:
-                self._rest()  # a promotion that never comes is the cluster's failure
+                self._wait_for_reaction()  # a promotion that never comes is the cluster's failure
             raise
         self._state = self._state.after(step)
         if not self._state.quorate:
             self._expect_loss_of_quorum()
 
     def _trigger(self, step: Step) -> Trigger | None:
+        """Return the trigger for the moment of `step`; None if it needs none."""
         if isinstance(step.when, int) or step.when in ("rest", "recovery"):
             return None
         if step.when not in (moments := self._state.moments()):
@@ -80,6 +82,7 @@ class ScheduleRun:
         return moments[step.when]
 
     def _expect_loss_of_quorum(self) -> None:
+        """Allow what follows a loss of quorum: late fencings, and with DRBD failed stops."""
         cluster, lost = self._cluster, self._state.lost
         why = "nobody can confirm its loss without quorum"
         for node in (node for node in cluster.nodes if node.name in lost):
@@ -87,14 +90,14 @@ class ScheduleRun:
         if cluster.topology.storage == "drbd":
             expect_failed_stop(cluster, *cluster.data_nodes)
 
-    def _rest(self) -> None:
+    def _wait_for_reaction(self) -> None:
         """Wait for what must follow the pending steps. Only time shows that nothing else does."""
         cluster, state = self._cluster, self._state
         if not state.pending:
             return
         watch_s = REACTION.total_seconds() + (0 if state.quorate else cluster.timings.quorum_stop_s)
         end_s = lab_time.now_s() + watch_s
-        if due := [*self._departures(), *self._placements()]:
+        if due := [*self._departure_conditions(), *self._placement_conditions()]:
             cluster.wait_until(reduce(and_, due))
         for client in self._trial.clients.values():
             if state.places(client.guest):
@@ -104,26 +107,41 @@ class ScheduleRun:
             self._trial.wait_until_served()
         self._count_fencings()
 
-    def _departures(self) -> Iterator[Condition]:
+    def _departure_conditions(self) -> Iterator[Condition]:
+        """Yield the conditions that each node which a pending step hits is offline or fenced."""
         state, members = self._state, self._cluster.topology.nodes
-        for impact in state.impacts[-state.pending :] if state.quorate else ():
+        if not state.quorate:
+            return
+        for impact in state.impacts[-state.pending :]:
             nodes = [members[name] for name in impact.nodes if name in members]
             if impact.member == "leaves":
                 yield from map(offline, nodes)
             elif nodes and impact.member in ("fenced", "one is fenced"):
-                yield reduce(or_, (fenced(n, times=self._fencings[n.name] + 1) for n in nodes))
+                yield reduce(
+                    or_, (fenced(node, times=self._fencings[node.name] + 1) for node in nodes)
+                )
 
-    def _placements(self) -> Iterator[Condition]:
-        """A guest may use any node that no fault keeps it from. A fencing ends some faults."""
+    def _placement_conditions(self) -> Iterator[Condition]:
+        """Yield the conditions that each guest which must survive runs on an allowed node.
+
+        A guest may use any node that no fault keeps it from. A fencing ends some faults.
+        """
         state, topology = self._state, self._cluster.topology
-        lasting = [impact_of(f, topology) for f in state.faults if not f.ends_with_boot]
+        lasting = [impact_of(fault, topology) for fault in state.faults if not fault.ends_with_boot]
         for guest in topology.guests.values():
-            leaves = (i for i in lasting if i.guests == "leave" and guest.name in i.only)
+            leaves = (
+                impact
+                for impact in lasting
+                if impact.guests == "leave" and guest.name in impact.only
+            )
             barred = {node for impact in leaves for node in impact.nodes} - state.places(guest)
             if state.places(guest):
-                yield runs_on(guest, *(n for n in topology.nodes_of(guest) if n.name not in barred))
+                yield runs_on(
+                    guest, *(node for node in topology.nodes_of(guest) if node.name not in barred)
+                )
 
-    def _recover(self) -> None:
+    def _wait_for_recovery(self) -> None:
+        """Wait until the cluster has settled. Beyond the design, a failure raises Invalid."""
         try:
             self._trial.wait_until_settled()
         except ClusterError as error:
@@ -134,5 +152,6 @@ class ScheduleRun:
         self._count_fencings()
 
     def _count_fencings(self) -> None:
+        """Note how often Pacemaker has fenced each node so far."""
         view = self._cluster.last_seen.view
         self._fencings = {name: view.times_fenced(name) for name in self._fencings}

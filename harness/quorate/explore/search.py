@@ -41,15 +41,16 @@ class Search:
         """Finish what an earlier search has begun, and then draw until the time is over."""
         unfinished = [entry for entry in self._store.entries.values() if entry.unfinished]
         with suppress(_OutOfTime):
-            for entry in chain(unfinished, self._drawn(seed)):
-                first = self._results(self._store.schedule_of(entry), 1, "schedule")[0]
+            for entry in chain(unfinished, self._draw_entries(seed)):
+                first = self._run_until(self._store.schedule_of(entry), 1, "schedule")[0]
                 self.verdicts[first.verdict] += 1
                 if first.verdict is Verdict.FAIL:
-                    self._study(entry, first)
+                    self._shorten_failure(entry, first)
                 entry.unfinished = False
                 self._store.save(entry)
 
-    def _drawn(self, seed: int) -> Iterator[Entry]:
+    def _draw_entries(self, seed: int) -> Iterator[Entry]:
+        """Yield the entries of new random schedules from `seed`, until the time is over."""
         random = Random(seed)
         while time.monotonic() < self._end_s:
             entry = self._store.entry_of(draw(self._topology, self._store.covered(), random))
@@ -57,11 +58,15 @@ class Search:
                 entry.seed, entry.unfinished = seed, True
                 yield entry
 
-    def _study(self, entry: Entry, first: Result) -> None:
-        """Replay a failure, shorten it, and count how often it fails. Its test is always there."""
+    def _shorten_failure(self, entry: Entry, first: Result) -> None:
+        """Replay the failed `entry`, shorten it, and count how often it fails.
+
+        A test file for it exists all the time.
+        """
 
         def fails(schedule: Schedule, runs: int = 1, why: str = "shorter") -> bool:
-            return _is_like(first, self._results(schedule, runs, why)[runs - 1])
+            """Return whether run number `runs` of `schedule` fails as the first run did."""
+            return _fails_alike(first, self._run_until(schedule, runs, why)[runs - 1])
 
         whole = shortest = self._store.schedule_of(entry)
         self._write_test(entry, whole, "It is not shortened yet.")
@@ -69,15 +74,15 @@ class Search:
         if fails(reached, 2 if reached == whole else 1, "replay"):
             for shortest in chain([reached], shortened(self._topology, reached, fails)):
                 self._write_test(entry, shortest, "It may be possible with fewer steps.")
-            remark = "Without any one of its steps it did not fail so." if shortest[1:] else ""
+            remark = "Without any one of its steps it did not fail so." if len(shortest) > 1 else ""
         else:
             remark = "Its replay did not fail so, therefore it was not shortened."
         for runs in range(1, RUNS + 1):
-            self._results(shortest, runs, "once more")
+            self._run_until(shortest, runs, "once more")
             self._write_test(entry, shortest, remark)
 
-    def _results(self, schedule: Schedule, runs: int, why: str) -> list[Result]:
-        """Run a schedule until it has so many results."""
+    def _run_until(self, schedule: Schedule, runs: int, why: str) -> list[Result]:
+        """Run `schedule` until it has `runs` results, and return all. `why` labels the progress."""
         entry = self._store.entry_of(schedule)
         while len(entry.results) < runs:
             if time.monotonic() >= self._end_s:
@@ -92,9 +97,10 @@ class Search:
         return entry.results
 
     def _write_test(self, drawn: Entry, schedule: Schedule, remark: str) -> None:
+        """Write the test file for the failure of `drawn`, with `schedule` as its shortest form."""
         entry = self._store.entry_of(schedule)
         valid = [result for result in entry.results if result.verdict is not Verdict.INVALID]
-        failed = [result for result in valid if _is_like(drawn.results[0], result)]
+        failed = [result for result in valid if _fails_alike(drawn.results[0], result)]
         often = f"It failed in {len(failed)} of {len(valid)} valid runs. {remark}".strip()
         lines = [*failed[-1].statement, often]
         file = self._store.folder / f"failure_{drawn.name}.py"
@@ -103,7 +109,7 @@ class Search:
         self.failures[file] = [in_words(schedule), *lines]
 
 
-def _is_like(first: Result, other: Result) -> bool:
-    """Return whether a run broke the same promise. An invariant says more than a timeout."""
+def _fails_alike(first: Result, other: Result) -> bool:
+    """Return whether `other` broke a promise that `first` broke. Invariants count first."""
     promises = {name for name in first.broken if name.startswith("I")} or {*first.broken}
     return other.verdict is Verdict.FAIL and not promises.isdisjoint(other.broken)

@@ -48,18 +48,22 @@ class State:
 
     @cached_property
     def quorate(self) -> bool:
-        """Whether the others may act. Votes that survive no loss at all are a mistake."""
+        """Whether the remaining nodes have quorum. Votes that survive no loss are a mistake."""
         return len(self.lost) < 2 or self.topology.keeps_quorum_without(self.lost)
 
     def places(self, guest: Guest) -> frozenset[str]:
-        """Return where a guest must come to run; nowhere if the design does not promise that."""
+        """Return the nodes on one of which `guest` must run; none if the design promises none."""
         if not (impacts := self.impacts):
             return self.hosts[guest.name]
         may_leave = any(impact.guests == "may leave" for impact in impacts)
-        ends = [(host, {*refuges(guest, host, impacts)}) for host in self.hosts[guest.name]]
-        if not (self.quorate and all(nodes for _, nodes in ends)):
+        options = {host: set(refuges(guest, host, impacts)) for host in self.hosts[guest.name]}
+        if not (self.quorate and all(options.values())):
             return frozenset()
-        return frozenset().union(*(n if may_leave or h not in n else {h} for h, n in ends))
+        places: set[str] = set()
+        for host, nodes in options.items():
+            must_stay = host in nodes and not may_leave
+            places |= {host} if must_stay else nodes
+        return frozenset(places)
 
     @property
     def beyond_design(self) -> str:
@@ -70,7 +74,7 @@ class State:
         return f"no node with the newest data is left for {' and '.join(down)}" if down else ""
 
     def at(self, when: Moment | int) -> State:
-        """Return the state that the next step meets."""
+        """Return the state that a next step meets at the moment `when`."""
         guests, hosts = self.topology.guests, self._next_hosts
         if when in REVERTING:
             if not self.topology.from_templates:  # a user's constraints may move a guest back
@@ -83,11 +87,14 @@ class State:
 
     @cached_property
     def _next_hosts(self) -> Mapping[str, frozenset[str]]:
+        """For each guest, the nodes on which it may be when the cluster has reacted."""
         guests = self.topology.guests
-        return {name: self.places(g) or frozenset(g.nodes) for name, g in guests.items()}
+        return {
+            name: self.places(guest) or frozenset(guest.nodes) for name, guest in guests.items()
+        }
 
     def after(self, step: Step) -> State:
-        """Return the state when a step has just been injected."""
+        """Return the state when `step` has just been injected."""
         met = self.at(step.when)
         return replace(met, faults=(*met.faults, step.fault), pending=met.pending + 1)
 
@@ -96,6 +103,7 @@ class State:
         return dict(self._moments()) if self.pending == 1 and not self.beyond_design else {}
 
     def _moments(self) -> Iterator[tuple[Moment, Trigger]]:
+        """Yield each moment that the last step causes, such as "fencing", with its trigger."""
         topology, impact = self.topology, self.impacts[-1]
         nodes = topology.nodes
         if impact.member == "fenced" and topology.fencing.enabled and impact.nodes[0] in nodes:

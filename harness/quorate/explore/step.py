@@ -42,5 +42,5 @@ Schedule = tuple[Step, ...]
 
 
 def in_words(schedule: Schedule) -> str:
-    """Return one line for people."""
+    """Return the steps of `schedule` as one line for people."""
     return "; ".join(map(str, schedule))

@@ -42,7 +42,7 @@ class Entry(BaseModel):
 
     @property
     def name(self) -> str:
-        """The same for the same steps."""
+        """Eight hex digits that identify the steps."""
         return hashlib.sha256(json.dumps(self.steps, sort_keys=True).encode()).hexdigest()[:8]
 
 
@@ -53,11 +53,11 @@ class Store:
         """Read all entries. Raises InputError for a damaged one."""
         self.folder, self.plan = folder, plan
         folder.mkdir(parents=True, exist_ok=True)
-        entries = map(self._read, sorted(folder.glob("schedule_*.json")))
+        entries = map(self._read_entry, sorted(folder.glob("schedule_*.json")))
         self.entries = {entry.name: entry for entry in entries}
 
     def entry_of(self, schedule: Schedule) -> Entry:
-        """Return the stored entry, or a new one."""
+        """Return the stored entry for `schedule`, or a new one."""
         new = Entry(steps=[(as_json(step.fault), step.when) for step in schedule])
         return self.entries.setdefault(new.name, new)
 
@@ -66,21 +66,21 @@ class Store:
         return tuple(Step(read_fault(form, self.plan), when) for form, when in entry.steps)
 
     def save(self, entry: Entry) -> None:
-        """Write an entry."""
+        """Write `entry` to its JSON file."""
         text = entry.model_dump_json(indent=1)
         write_text(self.folder / f"schedule_{entry.name}.json", f"{text}\n")
 
     def covered(self) -> Counter[Pair]:
         """Count the pairs of each step that took effect in a valid run."""
-        return Counter(
-            pair
-            for entry in self.entries.values()
-            for result in entry.results
-            if result.verdict is not Verdict.INVALID
-            for pair in entry.pairs[: result.injected]
-        )
+        counts = Counter[Pair]()
+        for entry in self.entries.values():
+            for result in entry.results:
+                if result.verdict is not Verdict.INVALID:
+                    counts.update(entry.pairs[: result.injected])
+        return counts
 
-    def _read(self, file: Path) -> Entry:
+    def _read_entry(self, file: Path) -> Entry:
+        """Return the entry in `file`. Raise InputError if it or one of its faults is damaged."""
         try:
             self.schedule_of(entry := Entry.model_validate_json(file.read_bytes()))
         except ValueError:
