@@ -10,7 +10,7 @@ STORAGES: dict[StorageKind, Storage] = {
     "shared-disk": shared_disk.STORAGE,
     "none": Storage("none"),
 }
-CONSTRAINTS = tuple(prefix for one in STORAGES.values() for prefix in one.constraints)
+CONSTRAINTS = tuple(prefix for storage in STORAGES.values() for prefix in storage.constraints)
 """Constraints and log lines name their source, so those of all kinds count in any cluster."""
 
 
@@ -25,7 +25,7 @@ def promoted(topology: Topology) -> list[str]:
 
 
 def exclusive(topology: Topology) -> list[str]:
-    """Return those of them that may have only one primary."""
+    """Return the `Topology.disks` that need a promotion, and may have only one primary."""
     disks = topology.disks
     return [name for name in promoted(topology) if disks[name].primaries == 1]
 

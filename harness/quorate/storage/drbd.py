@@ -40,54 +40,56 @@ DISKS = {"device": (OWN, "disk"), "peer-device": (PEER, "peer-disk")}
 
 
 def is_healthy(replica: Replica) -> bool:
-    """Return whether it is connected to each peer, all disks are up to date, and it can write."""
+    """Return whether `replica` is connected, all disks are up to date, and it can write."""
     in_step = replica.connection == "Connected" and {replica.disk, replica.peer_disk} <= {*GOOD}
     return in_step and not replica.held
 
 
 def is_alone(replica: Replica) -> bool:
-    """Return whether it is up, and exchanges no data with its peer."""
+    """Return whether `replica` is up, and exchanges no data with its peer."""
     return replica.connection in ALONE
 
 
 def is_at_rest(replica: Replica) -> bool:
-    """Return whether nothing is copied."""
+    """Return whether `replica` takes part in no resync."""
     states = {replica.connection, *(peer.connection for peer in replica.peers)}
     return states <= {"Connected", "Unconfigured", *ALONE}
 
 
 def knows_peer_is_old(replica: Replica) -> bool:
-    """Return whether it may go on alone, because its peer's data is marked as old."""
+    """Return whether `replica` may go on alone, because its peer is marked as outdated."""
     return replica.peer_disk == "Outdated"
 
 
 def read_replicas(text: str, volumes: Mapping[str, Volume]) -> dict[str, Replica]:
-    """Parse the survey. Return the replica of each of the volumes that is up."""
-    found = read_resources(text)
-    return {name: found[volume.name] for name, volume in volumes.items() if volume.name in found}
+    """Return the replica of each of `volumes` that the survey's `text` shows as up."""
+    replicas = read_resources(text)
+    return {
+        name: replicas[volume.name] for name, volume in volumes.items() if volume.name in replicas
+    }
 
 
 def read_change(text: str, life: Life, at_s: float) -> ReplicaChange | None:
     """Parse a line of `drbdsetup events2`. Return None if it was cut short."""
-    found = EVENT.fullmatch(text)
-    if found is None:
+    event = EVENT.fullmatch(text)
+    if event is None:
         return None
-    words = facts_of(found)
+    words = facts_of(event)
     peer = words.get("conn-name", ONLY_PEER)
     return ReplicaChange(
         at_s=at_s,
         **life._asdict(),
-        guest=found["name"],
+        guest=event["name"],
         peer="" if peer == ONLY_PEER else peer,
         volume=words.get("volume", "").lstrip("0"),
-        change=found["change"],
-        what=found["what"],
+        change=event["change"],
+        what=event["what"],
         states={name: state for name, state in words.items() if name not in IDS},
     )
 
 
 def alarm_of(change: ReplicaChange) -> Alarm | None:
-    """Return the alarm that the kernel logs with this event, if there is one."""
+    """Return the alarm that the kernel logs with the event `change`, if there is one."""
     helper = change.states.get("helper")
     if change.states.get("disk") == "Failed" or helper == "local-io-error":
         return Alarm.IO_ERROR
@@ -95,19 +97,19 @@ def alarm_of(change: ReplicaChange) -> Alarm | None:
 
 
 def was_found(change: ReplicaChange) -> bool:
-    """Return whether it is no change, but the state that an agent found at its start."""
+    """Return whether `change` is only the state that an agent found at its start."""
     return change.change == "exists"
 
 
 def writers(change: ReplicaChange) -> dict[str, bool]:
-    """Return whose right to write it reports, and whether that side may write from then on."""
+    """Return the side whose role `change` reports, with whether it may write from then on."""
     if change.what not in ROLES or "role" not in change.states:
         return {}
-    return {_side(ROLES[change.what], change): change.states["role"] == "Primary"}
+    return {_side_key(ROLES[change.what], change): change.states["role"] == "Primary"}
 
 
 def guards(change: ReplicaChange) -> dict[str, bool]:
-    """Return whether the replica is connected, or holds its writes, if it reports that."""
+    """Return whether the replica is connected, or holds its writes, if `change` reports that."""
     if "suspended" in change.states:
         return {HOLDING: change.states["suspended"] != "no"}
     if "connection" in change.states:
@@ -116,33 +118,43 @@ def guards(change: ReplicaChange) -> dict[str, bool]:
 
 
 def disks(change: ReplicaChange) -> dict[str, bool | None]:
-    """Return whose disk it reports, and whether that is up to date; None if the disk is gone."""
+    """Return the side whose disk `change` reports, with whether it is up to date; None if gone."""
     if change.what not in DISKS:
         return {}
     side, key = DISKS[change.what]
     if change.change == "destroy":
-        return {_side(side, change): None}
-    return {_side(side, change): disk_of(change.states) in GOOD} if key in change.states else {}
+        return {_side_key(side, change): None}
+    return {_side_key(side, change): disk_of(change.states) in GOOD} if key in change.states else {}
 
 
 def harm_by_events(changes: Sequence[ReplicaChange]) -> str:
-    """Return the bad states in which these events leave a replica that was healthy."""
+    """Return the bad states in which `changes` leave a replica that was healthy."""
     parts: dict[tuple[str, str, str], dict[str, str]] = {}
-    for change in (one for one in changes if one.what in (*ROLES, *DISKS)):
+    for change in changes:
+        if change.what not in (*ROLES, *DISKS):
+            continue
         key = change.what, change.peer, change.volume
-        known = parts.get(key, {}) if change.change == "change" else {}
-        parts[key] = {change.what: "gone"} if change.change == "destroy" else known | change.states
+        if change.change == "destroy":
+            parts[key] = {change.what: "gone"}
+        elif change.change == "change":
+            parts[key] = parts.get(key, {}) | change.states
+        else:
+            parts[key] = dict(change.states)
     return " ".join(dict.fromkeys(bad for facts in parts.values() for bad in bad_states(facts)))
 
 
 def harm_by_lines(volume: Volume, lines: Sequence[JournalLine]) -> str:
-    """Return the last state of the connection that the kernel has logged, if it is a lost one."""
-    of = rf"(?:drbd {re.escape(volume.name)}[/ :]|block drbd{volume.minor}:).*conn\( \w+ -> (\w+)"
-    states = [found[1] for e in lines if e.who == "kernel" and (found := re.match(of, e.text))]
+    """Return the last connection state of `volume` in the kernel's `lines`, if it is lost."""
+    pattern = (
+        rf"(?:drbd {re.escape(volume.name)}[/ :]|block drbd{volume.minor}:).*conn\( \w+ -> (\w+)"
+    )
+    kernel_texts = (line.text for line in lines if line.who == "kernel")
+    states = [match[1] for text in kernel_texts if (match := re.match(pattern, text))]
     return f"connection:{states[-1]}" if states and states[-1] in ALONE else ""
 
 
-def _side(side: str, change: ReplicaChange) -> str:
+def _side_key(side: str, change: ReplicaChange) -> str:
+    """Return `side`, "own" or "peer", with the peer's name and the volume of `change`."""
     return " ".join(filter(None, (side, change.peer, change.volume)))
 
 
@@ -286,7 +298,7 @@ def split_brains(record: Record) -> set[str]:
     """
     lines = (line.text for line in record.of(JournalLine) if line.who == "kernel")
     likely = (text for text in lines if "Split-Brain" in text)  # the pattern is slow to fail
-    return {found["guest"] or "" for text in likely if (found := SPLIT.search(text))}
+    return {match["guest"] or "" for text in likely if (match := SPLIT.search(text))}
 
 
 STORAGE = Storage(

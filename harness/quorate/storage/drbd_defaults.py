@@ -27,7 +27,7 @@ ORDER_S = 1.0
 
 
 def refusal(reason: str) -> str:
-    """Return a pattern for the agent's lines about a promotion that DRBD refuses."""
+    """Return a pattern for the agent's lines about a promotion that DRBD refuses for `reason`."""
     return (
         r"^drbd\(\S+\): (?:ERROR: (\S+): (Called drbdadm .* primary \1|Exit code 11"
         rf"|Command output:|Command stderr: .*{reason})"
@@ -40,22 +40,31 @@ def retries(record: Record) -> Iterator[Retry]:
     if record.topology.timers.drbd_ping_int_s <= 1 or not record.faults:
         return
     pattern = re.compile(refusal(TOO_EARLY))
-    errors = [e for e in record.of(JournalLine) if pattern.search(f"{e.who}: {e.text}")]
+    errors = [line for line in record.of(JournalLine) if pattern.search(f"{line.who}: {line.text}")]
     for volume in record.topology.volumes.values():
-        agents = {(e.node, e.who) for e in errors if e.text.startswith(f"ERROR: {volume.name}: ")}
+        agents = {
+            (line.node, line.who)
+            for line in errors
+            if line.text.startswith(f"ERROR: {volume.name}: ")
+        }
         for agent in sorted(agents):
-            yield from _retries(record, volume, [e for e in errors if (e.node, e.who) == agent])
+            yield from _retries_on_node(
+                record, volume, [line for line in errors if (line.node, line.who) == agent]
+            )
 
 
-def _retries(record: Record, volume: Volume, errors: Sequence[JournalLine]) -> Iterator[Retry]:
+def _retries_on_node(
+    record: Record, volume: Volume, errors: Sequence[JournalLine]
+) -> Iterator[Retry]:
+    """Yield each promotion of `volume` that succeeded after the `errors` of one node's agent."""
     limit_s = record.topology.timers.disconnect_s + HANDLER_POLL_S
-    kernel = [e for e in _of_kernel(record, volume) if e.node == errors[0].node]
-    losses_s = [e.at_s for e in kernel if re.search(LOST, e.text)]
-    promotions_s = [e.at_s for e in kernel if "role( Secondary -> Primary )" in e.text]
-    connections_s = [e.at_s for e in kernel if re.search(CONNECTED, e.text)]
+    kernel = [line for line in _kernel_lines(record, volume) if line.node == errors[0].node]
+    losses_s = [line.at_s for line in kernel if re.search(LOST, line.text)]
+    promotions_s = [line.at_s for line in kernel if "role( Secondary -> Primary )" in line.text]
+    connections_s = [line.at_s for line in kernel if re.search(CONNECTED, line.text)]
     for before_s, promoted_s in pairwise([record.faults[0].at_s, *promotions_s]):
-        lines = [e for e in errors if before_s < e.at_s - ORDER_S <= promoted_s]
-        if not any(re.search(TOO_EARLY, e.text) for e in lines):
+        lines = [line for line in errors if before_s < line.at_s - ORDER_S <= promoted_s]
+        if not any(re.search(TOO_EARLY, line.text) for line in lines):
             continue
         refused = lines[0]
         since_s = max([before_s, *(at_s for at_s in connections_s if at_s < refused.at_s)])
@@ -78,35 +87,43 @@ def _was_fenced(record: Record, volume: Volume, since_s: float, refused: Journal
 
 def last_resync(record: Record, volume: Volume) -> Resync | None:
     """Return the last resync of a volume as its source has logged it, if it has ended."""
-    lines = _of_kernel(record, volume)
-    begun = [(e, int(found[1])) for e in lines if (found := re.search(BEGAN, e.text))]
-    for began, kib in begun[-1:]:
-        for line in lines[lines.index(began) :]:
-            if "Resync done" in line.text and life_of(line) == life_of(began):
-                return Resync(began.at_s, line.at_s, kib)
+    lines = _kernel_lines(record, volume)
+    begun = [(line, int(match[1])) for line in lines if (match := re.search(BEGAN, line.text))]
+    if not begun:
+        return None
+    began, kib = begun[-1]
+    for line in lines[lines.index(began) :]:
+        if "Resync done" in line.text and life_of(line) == life_of(began):
+            return Resync(began.at_s, line.at_s, kib)
     return None
 
 
 def unsynced_absence(record: Record, volume: Volume) -> Absence | None:
     """Return the last time in which a node had no peer, if no resync has copied anything since."""
-    lines = [line for line in _of_kernel(record, volume) if _is_between_replicas(volume, line)]
+    lines = [line for line in _kernel_lines(record, volume) if _is_between_replicas(volume, line)]
     parted = [line for line in lines if re.search(PARTED, line.text)]
     if not parted:
         return None
     later = [line for line in lines if line.at_s >= parted[-1].at_s]
-    if any((found := re.search(COPIES, line.text)) and int(found[1]) for line in later):
+    if any((match := re.search(COPIES, line.text)) and int(match[1]) for line in later):
         return None
     met_s = (line.at_s for line in later if re.search(MET, line.text))
     return Absence(parted[-1].node, parted[-1].at_s, min(met_s, default=record.observed_until_s))
 
 
 def _is_between_replicas(volume: Volume, line: JournalLine) -> bool:
-    """DRBD 9 names the peer, which may be a tiebreaker without a disk."""
+    """Return whether `line` is about a connection between two data nodes of `volume`.
+
+    DRBD 9 names the peer, which may be a tiebreaker without a disk.
+    """
     peer = re.match(r"drbd \S+(?: drbd\d+)?(?: (\S+))?: ", line.text)
-    return {line.node, (peer and peer[1]) or line.node} <= {*volume.nodes}
+    if peer and peer[1] and peer[1] not in volume.nodes:
+        return False
+    return line.node in volume.nodes
 
 
-def _of_kernel(record: Record, volume: Volume) -> list[JournalLine]:
-    own = re.compile(rf"drbd {re.escape(volume.name)}[/ :]|block drbd{volume.minor}:")
-    lines = (e for e in record.of(JournalLine) if e.at_s >= record.settled_s)
-    return [e for e in lines if e.who == "kernel" and own.match(e.text)]
+def _kernel_lines(record: Record, volume: Volume) -> list[JournalLine]:
+    """Return the kernel's lines about `volume`, from the time when the cluster had settled."""
+    prefix = re.compile(rf"drbd {re.escape(volume.name)}[/ :]|block drbd{volume.minor}:")
+    lines = (line for line in record.of(JournalLine) if line.at_s >= record.settled_s)
+    return [line for line in lines if line.who == "kernel" and prefix.match(line.text)]

@@ -23,38 +23,59 @@ def disk_of(facts: Mapping[str, str]) -> str:
 
 
 def bad_states(facts: Mapping[str, str]) -> list[str]:
-    """Return those facts of a part that a healthy replica does not have."""
+    """Return each of `facts` that a healthy replica does not have, as `disk:Failed`."""
     good = {**WORKING, "connection": "Connected", "replication": "Established"}
     if disk_of(facts) not in GOOD:
         good |= dict.fromkeys(("disk", "peer-disk"), "UpToDate")
-    return [f"{k}:{v}" for k, v in facts.items() if v == "gone" or v != good.get(k, v)]
+    return [
+        f"{key}:{state}"
+        for key, state in facts.items()
+        if state == "gone" or state != good.get(key, state)
+    ]
 
 
 def read_resources(text: str) -> dict[str, Replica]:
-    """Return a node's replica of each resource after these lines."""
+    """Return a node's replica of each resource after the lines of `drbdsetup events2` in `text`."""
     resources = defaultdict[str, Parts](dict)
     for event in EVENT.finditer(text):
         facts, parts = facts_of(event), resources[event["name"]]
         key = event["what"], facts.get("conn-name", ""), facts.get("volume", "")
         parts[key] = {} if event["change"] == "destroy" else parts.get(key, {}) | facts
-    return {name: _replica(parts) for name, parts in resources.items() if _all(parts, "resource")}
+    return {
+        name: _make_replica(parts)
+        for name, parts in resources.items()
+        if _parts_of_kind(parts, "resource")
+    }
 
 
-def _replica(parts: Parts) -> Replica:
-    peers = [_peer(parts, name) for name in dict.fromkeys(key[1] for key in parts) if name]
+def _make_replica(parts: Parts) -> Replica:
+    """Return the replica that `parts` describe, with its worst disk and its worst peer."""
+    peers = [_make_peer(parts, name) for name in dict.fromkeys(key[1] for key in parts) if name]
     alone = Peer("", "StandAlone", "DUnknown")
-    worst = min(peers, key=lambda p: (p.disk in GOOD, p.connection == "Connected"), default=alone)
-    role, disks = _all(parts, "resource")[0].get("role", "Unknown"), _all(parts, "device")
-    own = (*_all(parts, "resource"), *disks)
-    held = {f"{k}:{v}" for facts in own for k, v in facts.items() if v != WORKING.get(k, v)}
+    worst = min(
+        peers, key=lambda peer: (peer.disk in GOOD, peer.connection == "Connected"), default=alone
+    )
+    role, disks = (
+        _parts_of_kind(parts, "resource")[0].get("role", "Unknown"),
+        _parts_of_kind(parts, "device"),
+    )
+    local_parts = (*_parts_of_kind(parts, "resource"), *disks)
+    held = set()
+    for facts in local_parts:
+        for key, state in facts.items():
+            if state != WORKING.get(key, state):
+                held.add(f"{key}:{state}")
     return Replica(
         role, _worst_disk(disks), worst.connection, worst.disk, tuple(peers), " ".join(sorted(held))
     )
 
 
-def _peer(parts: Parts, name: str) -> Peer:
-    """As in `drbdadm cstate` of 8.4, the state of a resync takes the place of `Connected`."""
-    devices = _all(parts, "peer-device", name)
+def _make_peer(parts: Parts, name: str) -> Peer:
+    """Return the state of the peer `name` from the `parts` of a resource.
+
+    As in `drbdadm cstate` of 8.4, the state of a resync takes the place of `Connected`.
+    """
+    devices = _parts_of_kind(parts, "peer-device", name)
     state = parts.get(("connection", name, ""), {}).get("connection", "StandAlone")
     if state == "Connected":
         replications = (facts.get("replication", "Off") for facts in devices)
@@ -64,9 +85,11 @@ def _peer(parts: Parts, name: str) -> Peer:
     return Peer(name, state, _worst_disk(devices))
 
 
-def _all(parts: Parts, what: str, peer: str = "") -> list[Facts]:
+def _parts_of_kind(parts: Parts, what: str, peer: str = "") -> list[Facts]:
+    """Return the facts of each of `parts` of the kind `what`, such as "device", for `peer`."""
     return [facts for key, facts in parts.items() if key[:2] == (what, peer) and facts]
 
 
 def _worst_disk(devices: Iterable[Facts]) -> str:
+    """Return the state of the first disk of `devices` that is not good, or else of the first."""
     return min(map(disk_of, devices), key=lambda state: state in GOOD, default="DUnknown")

@@ -17,13 +17,13 @@ dmsetup message $pool 0 release_metadata_snap; exit $code"""
 
 
 def extents(dump: str, device_id: str) -> Iterator[tuple[int, int, int]]:
-    """Yield each run of a volume's blocks: its offset there and in the pool, and its length.
+    """Yield each run of blocks of `device_id`: its offset there and in the pool, and its length.
 
     All are in bytes. What lies between them reads as zeros.
     """
     pool = etree.fromstring(re.sub(r"^[^<]*", "", dump).encode())
     block = int(pool.get("data_block_size", "")) * SECTOR
-    shared = {one.get("name"): one for one in pool.iterfind("def")}
+    shared = {definition.get("name"): definition for definition in pool.iterfind("def")}
     for entry in pool.iterfind(f"device[@dev_id='{device_id}']/*"):
         for run in shared[entry.get("name")] if entry.tag == "ref" else [entry]:
             origin, data = (
