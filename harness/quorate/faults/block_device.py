@@ -6,7 +6,7 @@ from typing import Any, ClassVar, Literal
 
 from pydantic.dataclasses import dataclass
 
-from quorate.faults.fault import NodeFault, of_moving
+from quorate.faults.fault import NodeFault, effects_of_moving
 from quorate.faults.impact import GUESTS_MOVE, HARMLESS, Impact
 from quorate.plan.plan import Plan
 from quorate.plan.references import Guest, Name, Node
@@ -40,6 +40,7 @@ class ReplicaFault(NodeFault):
     features: ClassVar[tuple[str, ...]] = ("drbd",)
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates, with the replica's `$volume` and `$device`."""
         fields = super().words(plan)
         group, guest = fields["volume_group"], fields["guest"]
         return {**fields, "volume": guest.disk, "device": device_of(group, guest)}
@@ -69,6 +70,7 @@ class StalledReplica(ReplicaFault):
     disturbs_guests = False
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the error lines that DRBD's peers log about the stalled replica."""
         yield stalled_peer_of(self.guest, self.node, plan)
 
 
@@ -104,9 +106,11 @@ test -e {KEPT} || exit 0
 rm {KEPT}"""
 
     def effects(self, plan: Plan) -> Effects:
-        return of_moving(self.guest, plan)
+        """Return that the guest may move, with others on its volume."""
+        return effects_of_moving(self.guest, plan)
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the error lines that DRBD and the kernel log about the failed disk."""
         yield failed_disk_of(self.guest)
         yield self.logs(READER, "udev reads each device whose table has changed", Alarm.IO_ERROR)
 
@@ -144,24 +148,26 @@ test -e {KEPT} || exit 0
     disturbs_guests = False
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates, with the device mapper's `$table` and `$target`."""
         table = TABLES[self.how]
         return {**super().words(plan), "table": table, "target": table.partition(" ")[0]}
 
     def impact(self, topology: Topology) -> Impact | None:
+        """Return that a slow disk harms nobody; None for a forgetful one."""
         return HARMLESS if self.how == "slow" else None
 
 
 def failed_disk_of(guest: Guest) -> ExpectedError:
-    """Return what DRBD logs when the disk under a replica fails."""
+    """Return the error lines that DRBD logs when the disk under a replica of `guest` fails."""
     failed = r"(-> Failed |Failed -> |error=|(?i:\b(IO error|IO failed|local|disk)\b))"
     why = "DRBD reports the failed disk under its replica"
-    pattern = rf"^kernel: {drbd(guest)}: .*{failed}"
+    pattern = rf"^kernel: {drbd_log_prefix(guest)}: .*{failed}"
     return ExpectedError(pattern=pattern, why=why, alarms=(Alarm.IO_ERROR,))
 
 
 def stalled_peer_of(guest: Guest, node: Node, plan: Plan) -> ExpectedError:
-    """Return what DRBD logs elsewhere when the disk under a node's replica stalls."""
-    pattern = rf"^kernel: {drbd(guest)}: Remote failed to finish a request within "
+    """Return the error lines of DRBD's peers when the disk of `guest` stalls on `node`."""
+    pattern = rf"^kernel: {drbd_log_prefix(guest)}: Remote failed to finish a request within "
     peers = tuple(other.name for other in plan.topology.data_nodes if other != node)
     return ExpectedError(pattern=pattern, why="DRBD drops the stalled peer", machines=peers)
 
@@ -171,7 +177,7 @@ def device_of(volume_group: str, guest: Guest) -> str:
     return "-".join(name.replace("-", "--") for name in (volume_group, guest.volume))
 
 
-def drbd(guest: Guest) -> str:
+def drbd_log_prefix(guest: Guest) -> str:
     """Return a regular expression for the guest's resource in lines of DRBD.
 
     Linux 6.1 names only the device, Linux 6.12 the resource and volume too. DRBD 9 adds a peer.

@@ -26,8 +26,8 @@ CONNECT = "{ ! systemctl is-active --quiet pacemaker || drbdadm adjust all; }"
 """DRBD stays StandAlone if its address was missing at its start. Its agent reports no failure."""
 
 
-def _at_boot(command: str, settings: str) -> str:
-    """Return a command that adds a unit. `settings` say when it runs."""
+def _install_boot_unit(command: str, settings: str) -> str:
+    """Return a shell command that installs a unit to run `command`; `settings` say when."""
     unit = f"[Unit]\nDefaultDependencies=no\n{settings}\nExecStart={command}"
     return f"cat > {UNIT} <<end && systemctl --quiet --no-reload enable {UNIT}\n{unit}\nend"
 
@@ -50,7 +50,7 @@ LACKS = {
         f"{MISSING}, which its fstab names",
         f"cp -p /etc/fstab {KEPT}/ || exit\n"
         f"echo {MISSING} /mnt ext4 x-systemd.device-timeout=10 0 0 >> /etc/fstab\n"
-        + _at_boot(  # the harness stands for an administrator at the emergency console
+        + _install_boot_unit(  # the harness stands for an administrator at the emergency console
             "/usr/sbin/sshd -D",
             "Wants=systemd-networkd.service\n[Install]\nWantedBy=emergency.target\n"
             "[Service]\nRuntimeDirectory=sshd\nRuntimeDirectoryPreserve=yes\nKillMode=process",
@@ -81,7 +81,7 @@ LACKS = {
     "shared disk": Lack(
         "the shared disk",
         f"{FIND} && echo ${{slot##*/}} > {KEPT}/card || exit\n"
-        + _at_boot(
+        + _install_boot_unit(
             f"/bin/sh -c 'cat {KEPT}/card > {DRIVER}/unbind'",
             f"RequiresMountsFor={KEPT}\nBefore=sysinit.target\n[Install]\nWantedBy=sysinit.target\n"
             "[Service]\nType=oneshot",
@@ -125,14 +125,17 @@ rm -f {UNIT} /etc/systemd/system/*.wants/quorate-boot.service
     ends_with_boot = False
 
     def check_fit(self, plan: Plan) -> None:
+        """Raise Unsupported if the cluster does not have what the boot shall lack."""
         require_features(plan.topology, LACKS[self.lacks].features, self.name)
         super().check_fit(plan)
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates: the commands of the `Lack`, for this node's cards."""
         cards = {"lan": card_of(self.node, "lan"), "card": self.node.interfaces.get("backplane")}
         texts = LACKS[self.lacks]._asdict().items()
         return {key: Template(str(text)).safe_substitute(cards) for key, text in texts}
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the error lines that the node logs when it boots with that lack."""
         why = f"{self.node} has booted without {self.words(plan)['what']}"
         yield self.logs(LACKS[self.lacks].errors, why, Alarm.FAILED_AGENT)

@@ -35,12 +35,14 @@ class Consequences:
 def consequences(
     topology: Topology, hosts: Mapping[str, str], fault: Fault, beside: Sequence[Fault] = ()
 ) -> Consequences:
-    """Return them. `hosts` has the node of each running guest, `beside` the faults in place.
+    """Return what must follow `fault` while the faults `beside` are in place.
+
+    `hosts` has the node of each running guest.
 
     Raises:
         Unsupported: a fault does not say what must follow it.
     """
-    impacts = [impact_of(each, topology) for each in (*beside, fault)]
+    impacts = [impact_of(in_place, topology) for in_place in (*beside, fault)]
     lost = lost_by(impacts)
     earlier_loss = lost - {*impacts[-1].nodes}  # votes that survive no loss at all are a mistake
     quorate = not earlier_loss or topology.keeps_quorum_without(lost)
@@ -52,12 +54,16 @@ def consequences(
 
 
 def lost_by(impacts: Sequence[Impact]) -> frozenset[str]:
-    """Return the machines that have no vote any more."""
-    return frozenset(n for i in impacts if i.member in ("leaves", "fenced") for n in i.nodes)
+    """Return the machines that have no vote any more after `impacts`."""
+    lost: set[str] = set()
+    for impact in impacts:
+        if impact.member in ("leaves", "fenced"):
+            lost.update(impact.nodes)
+    return frozenset(lost)
 
 
 def impact_of(fault: Fault, topology: Topology) -> Impact:
-    """Return a fault's impact, with its nodes and guests.
+    """Return the impact of `fault`, with its nodes and guests filled in.
 
     Raises:
         Unsupported: it has none.
@@ -74,7 +80,10 @@ def impact_of(fault: Fault, topology: Topology) -> Impact:
 
 
 def _fate(topology: Topology, guest: Guest, host: str, impacts: Sequence[Impact]) -> Fate:
-    impact, is_near = impacts[-1], bool({*impacts[-1].nodes} & {*guest.nodes})
+    """Return what the last of `impacts` does to `guest`, which runs on `host`."""
+    impact = impacts[-1]
+    is_near = bool({*impact.nodes} & {*guest.nodes})
+    waits_for_replica = is_near and impact.guests == "wait" and storage_of(topology).replicates
     if not host:
         return Fate("hit", ())
     if guest.name not in impact.only:
@@ -82,23 +91,26 @@ def _fate(topology: Topology, guest: Guest, host: str, impacts: Sequence[Impact]
             return Fate("hit", guest.nodes)
     elif host in impact.nodes and impact.guests in ("leave", "may leave"):
         return Fate("hit", refuges(guest, host, impacts))
-    elif host in impact.nodes or (
-        is_near and impact.guests == "wait" and storage_of(topology).replicates
-    ):
+    elif host in impact.nodes or waits_for_replica:
         return Fate("hit", (host,))
     return Fate("bystander" if is_near else "unaffected", (host,))
 
 
 def _may_follow(topology: Topology, guest: Guest, impact: Impact) -> bool:
-    """A guest moves with another one on its volume. A user's constraints may tie any two."""
+    """Return whether `guest` may move along with a guest that `impact` moves.
+
+    A guest moves with another one on its volume. A user's constraints may tie any two.
+    """
     shares = any(topology.guests[name].volume == guest.volume for name in impact.only)
     return impact.guests == "leave" and (shares or not topology.from_templates)
 
 
 def refuges(guest: Guest, host: str, impacts: Sequence[Impact]) -> tuple[str, ...]:
-    """Return the nodes that can run a guest while all these faults are in place."""
+    """Return the nodes that can run `guest`, now on `host`, while all `impacts` last."""
     nodes = {*guest.nodes}
-    for impact in (impact for impact in impacts if guest.name in impact.only):
+    for impact in impacts:
+        if guest.name not in impact.only:
+            continue
         if impact.outdates and {*impact.nodes} & {*guest.nodes}:
             nodes &= {host}
         if impact.guests == "leave" and not impact.destination:

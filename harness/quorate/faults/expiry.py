@@ -45,14 +45,14 @@ class Expiry:
 
 
 def in_place(folder: Path, plan: Plan) -> dict[Path, Fault | OwnFault]:
-    """Return the faults in place on the target of that folder, oldest first, by their order.
+    """Return the faults in place on the target in `folder`, oldest first, by their files.
 
     They outlive the process that injected them.
 
     Raises:
         LabError: names an order that cannot be read.
     """
-    return {order: _read(order, plan) for order in sorted((folder / FOLDER).glob("*.json"))}
+    return {order: _read_order(order, plan) for order in sorted((folder / FOLDER).glob("*.json"))}
 
 
 def expire(order: Path, target: Target) -> None:
@@ -61,14 +61,15 @@ def expire(order: Path, target: Target) -> None:
     Raises:
         LabError: the order cannot be read, or the fault cannot be lifted.
     """
-    fault = _read(order, target.plan)
+    fault = _read_order(order, target.plan)
     print(f"not reverted within {EXPIRY}: {fault.name}", flush=True)
     fault.lift(target)
     print(f"reverted: {fault.name}", flush=True)
     order.unlink()
 
 
-def _read(order: Path, plan: Plan) -> Fault | OwnFault:
+def _read_order(order: Path, plan: Plan) -> Fault | OwnFault:
+    """Return the fault in the file `order`. Raise LabError if it is none of this lab."""
     try:
         form = json.loads(order.read_text())
         is_own = isinstance(form, dict) and "defined_in" in form

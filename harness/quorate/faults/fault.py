@@ -114,20 +114,25 @@ class ShellFault:
 
     @property
     def name(self) -> str:
+        """`NAME` with the fault's fields filled in."""
         return Template(self.NAME).safe_substitute(vars(self))
 
     @property
     def victims(self) -> tuple[Node, ...]:
+        """The nodes that the fault hits; by default none."""
         return ()
 
     @property
     def may_be_fenced(self) -> tuple[Node, ...]:
+        """The victims if `fencing_allowed`, or else no node."""
         return self.victims if self.fencing_allowed else ()
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Return the error lines that follow from the fault; by default none."""
         return ()
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that Corosync may drop the victims, unless the fault is harmless to them."""
         severe = self.disturbs_guests or self.fencing_allowed
         return Effects(leave=tuple(node.name for node in self.victims if severe))
 
@@ -153,31 +158,43 @@ class ShellFault:
         return vars(self)
 
     def inject(self, target: Target) -> None:
-        target.shell.check(*self._order(target, self.INJECT), deadline=self.deadline)
+        """Run the command `INJECT` on `target`."""
+        target.shell.check(*self._node_and_command(target, self.INJECT), deadline=self.deadline)
 
     def bites(self, target: Target) -> bool:
-        return succeeds(target, *self._order(target, self.BITES), silent=self.bites_in_silence)
+        """Return whether the command `BITES` succeeds on `target`."""
+        return succeeds(
+            target, *self._node_and_command(target, self.BITES), silent=self.bites_in_silence
+        )
 
     def gone(self, target: Target) -> bool:
-        return succeeds(target, *self._order(target, self.GONE))
+        """Return whether the command `GONE` succeeds on `target`."""
+        return succeeds(target, *self._node_and_command(target, self.GONE))
 
     def lift(self, target: Target) -> None:
-        run_when_reachable(target, *self._order(target, self.LIFT), f"{self.name} is reverted")
+        """Run the command `LIFT` on `target`, as soon as the node can be reached."""
+        run_when_reachable(
+            target, *self._node_and_command(target, self.LIFT), f"{self.name} is reverted"
+        )
 
     def last_answer(self, target: Target) -> str:
         """Return what shows that the fault is not gone, for a message."""
         if not self.GONE:
             return ""
-        node, command = self._order(target, self.GONE)
+        node, command = self._node_and_command(target, self.GONE)
         try:
             answer = target.shell.run(node, command)
         except Unreachable:
             return f"{node} does not answer"
-        said = (answer.stderr.strip() or answer.stdout.strip()).rpartition("\n")[2]
-        return f"{node} answers: {said}" if said else f"on {node}, `{one_line(command)}` fails"
+        last_line = (answer.stderr.strip() or answer.stdout.strip()).rpartition("\n")[2]
+        return (
+            f"{node} answers: {last_line}"
+            if last_line
+            else f"on {node}, `{one_line(command)}` fails"
+        )
 
-    def _order(self, target: Target, template: str) -> tuple[Node, str]:
-        """Return the node on which a command runs, and the command."""
+    def _node_and_command(self, target: Target, template: str) -> tuple[Node, str]:
+        """Return the node on which `template` runs, and the command with its words filled in."""
         plan = running_plan(target)
         command = Template(template).safe_substitute(self.words(plan))
         return self.place(plan) or self.elsewhere(target), command
@@ -191,20 +208,22 @@ class NodeFault(ShellFault):
 
     @property
     def victims(self) -> tuple[Node, ...]:
+        """The fault's one node."""
         return (self.node,)
 
     def place(self, plan: Plan) -> Node | None:
+        """Return the fault's node, on which the commands run."""
         return self.node
 
     def logs(self, pattern: str, why: str, *alarms: Alarm) -> ExpectedError:
-        """Return error lines of `expects` that only this node logs, and the alarms among them."""
+        """Return the expectation that this node logs lines with `pattern`, `alarms` among them."""
         here = (self.node.name,)
         return ExpectedError(pattern=pattern, why=why, machines=here, alarms=alarms or None)
 
 
-def of_moving(guest: Guest, plan: Plan) -> Effects:
-    """Return the effects of a fault that moves a guest. Others on its volume move with it."""
-    shared = guest.volume and plan.topology.guests_on(guest.disk)[1:]
+def effects_of_moving(guest: Guest, plan: Plan) -> Effects:
+    """Return the effects of a fault that moves `guest`. Others on its volume move with it."""
+    shared = guest.volume and len(plan.topology.guests_on(guest.disk)) > 1
     return Effects(guest=None if shared else guest.name)
 
 

@@ -54,9 +54,11 @@ class GuestFault(NodeFault):
     features = ("vm",)
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates, with libvirt's name of the guest as `$domain`."""
         return {**super().words(plan), "domain": self.guest.domain}
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that only this guest is disturbed."""
         return Effects(guest=self.guest.name)
 
 
@@ -79,7 +81,7 @@ class KilledGuest(GuestFault):
     ends_with_boot = False
 
     def gone(self, target: Target) -> bool:
-        """Pacemaker counts no failure of the guest."""
+        """Return whether Pacemaker counts no failure of the guest on the node."""
         counted = f"crm_failcount --query --resource {self.guest.resource} --node {self.node}"
         return "value=0" in target.shell.check(self.elsewhere(target), counted)
 
@@ -90,7 +92,7 @@ class KilledGuest(GuestFault):
         target.shell.check(self.elsewhere(target), cleanup)
 
     def impact(self, topology: Topology) -> Impact | None:
-        """A user's `migration-threshold` may move it."""
+        """Return that the guest restarts in place. A user's `migration-threshold` may move it."""
         return Impact("guest_crash", guests="stay" if topology.from_templates else "may leave")
 
 
@@ -139,11 +141,13 @@ sleep 1; {VIRSH} inject-nmi $domain"""
     LIFT = f"rm -f {RESETS}"
 
     def check_fit(self, plan: Plan) -> None:
+        """Raise Unsupported for the user's own VM, whose kernel may not panic so."""
         super().check_fit(plan)
         if self.guest.image:
             raise Unsupported(f"{self.name} needs the kernel of the lab's small guest")
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the panic that the guest's console shows."""
         pattern = r"^kernel: Kernel panic - not syncing: NMI"
         yield reported_by(self.guest, self.node, pattern, "the fault causes this panic")
 
@@ -168,11 +172,13 @@ class GuestStress(GuestFault):
     """The guest ends the program before it answers."""
 
     def check_fit(self, plan: Plan) -> None:
+        """Raise Unsupported for the user's own VM if the plan has no login for it."""
         super().check_fit(plan)
         if self.guest.image and not plan.guests[self.guest.name].login:
             raise Unsupported(f"{self.name} needs SSH; write `login` and `key` for {self.guest}")
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the error lines that the guest's kernel logs when the resource is used up."""
         if self.resource in REPORTS:
             yield reported_by(self.guest, self.node, *REPORTS[self.resource])
 
@@ -183,7 +189,7 @@ class GuestStress(GuestFault):
             Invalid: the guest does not start it.
         """
         try:
-            self._ask(target, self.resource)
+            self._wait_for_answer(target, self.resource)
         except Timeout:
             reason = f"no honest test: {self.guest} has no program that uses up resources"
             if self.guest.image:
@@ -194,38 +200,40 @@ class GuestStress(GuestFault):
                 wait_until(self.name, partial(self.bites, target), within=BOOT)
 
     def bites(self, target: Target) -> bool:
-        """The guest's kernel reports it, or the guest has booted anew with the program running."""
-        return self._ask(target, "state") in PLACED
+        """Return whether the resource is used up, or the guest has booted anew under the load."""
+        return self._wait_for_answer(target, "state") in PLACED
 
     def gone(self, target: Target) -> bool:
-        """The guest answers, and no such program runs there."""
-        return self._ask(target, "state") == FREE
+        """Return whether the guest answers, and no such program runs there."""
+        return self._wait_for_answer(target, "state") == FREE
 
     def lift(self, target: Target) -> None:
         """End the program as soon as the guest answers."""
-        self._ask(target, "stop")
+        self._wait_for_answer(target, "stop")
 
     def last_answer(self, target: Target) -> str:
-        said = self._answer(target, "state")
-        return f"{self.guest} answers: {said}" if said else f"{self.guest} does not answer"
+        """Return what the guest says about the program, for a message."""
+        answer = self._ask_once(target, "state")
+        return f"{self.guest} answers: {answer}" if answer else f"{self.guest} does not answer"
 
-    def _ask(self, target: Target, word: str) -> str:
-        """Return the guest's answer, as soon as it gives one."""
-        answer = partial(self._answer, target, word)
+    def _wait_for_answer(self, target: Target, word: str) -> str:
+        """Send `word` to the guest's program until it answers, and return the answer."""
+        answer = partial(self._ask_once, target, word)
         way = "over SSH" if self.guest.image else "on port 7008"
         return wait_for(f"{self.guest} answers {way}", answer, bool, within=BOOT)
 
-    def _answer(self, target: Target, word: str) -> str:
+    def _ask_once(self, target: Target, word: str) -> str:
+        """Send `word` to the guest's program that uses up resources; return its answer, or ""."""
         if self.guest.image:
             with suppress(Unreachable):
                 vm = target.plan.guests[self.guest.name]
-                said = run_in(vm, USE_UP.read_text(), word, anew=word == self.resource).stdout
-                return next((state for state in STATES if state in said.splitlines()), "")
+                output = run_in(vm, USE_UP.read_text(), word, anew=word == self.resource).stdout
+                return next((state for state in STATES if state in output.splitlines()), "")
             return ""
         command = ASK.format(address=self.guest.address, word=word)
         return target.shell.run(self.elsewhere(target), command).stdout.strip()
 
 
 def reported_by(guest: Guest, host: Node, pattern: str, why: str) -> ExpectedError:
-    """Return what the guest's console shows, which is named after its host too."""
+    """Return the expectation that the console of `guest` on `host` shows `pattern`."""
     return ExpectedError(pattern=pattern, why=why, machines=(f"{host}-{guest}",))

@@ -46,12 +46,15 @@ class HangingNode(NodeFault):
     fencing_allowed = True
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that the node may leave the cluster and lose its power."""
         return Effects(leave=(self.node.name,), power="may be cut")
 
     def bites(self, target: Target) -> bool:
+        """Return whether the node does not answer, or `BITES` succeeds on it."""
         return succeeds(target, self.node, self.BITES, silent=True, deadline=ANSWER)
 
     def gone(self, target: Target) -> bool:
+        """Return whether the node answers, and has booted anew."""
         return succeeds(target, self.node, self.GONE, deadline=ANSWER)
 
     def lift(self, target: Target) -> None:
@@ -90,10 +93,12 @@ nohup sh -c 'sleep 0.5; echo $key > /proc/sysrq-trigger' > /dev/null 2>&1 &
 """
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the kernel's line about the panic; nothing for a reset."""
         if self.how == "panic":
             yield self.logs(PANIC, "the fault causes this panic", Alarm.KERNEL_PANIC)
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates: the `$key` for /proc/sysrq-trigger."""
         return {"key": KEYS[self.how]}
 
 
@@ -127,4 +132,5 @@ class RealTimeLoad(HangingNode):
     """An arbitrator without guests has so little to do that it still answers."""
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Return the errors of a first promotion that DRBD refuses after the fencing."""
         return refused_promotion(self.node, plan)

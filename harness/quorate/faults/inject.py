@@ -37,7 +37,7 @@ class Pending(Protocol):
     """An expiry that has not come yet."""
 
     def cancel(self) -> None:
-        """Call it off, because the fault is over."""
+        """Call the expiry off, because the fault is over."""
 
 
 Expire = Callable[[Target, Fault], Pending]
@@ -63,7 +63,9 @@ class Injector:
         ready: Callable[[], None],
         expiry: Expire | None = None,
     ) -> None:
-        """`ready` is called before each fault. It returns when all observers are ready.
+        """Make an injector for `target` that notes each step on `timeline`.
+
+        `ready` is called before each fault. It returns when all observers are ready.
 
         `expiry` is called before it too, and sees to its lift if this process is killed.
         """
@@ -89,23 +91,27 @@ class Injector:
                 not gone after the lift.
         """
         target = self._target
-        for one in (fault, *more):
-            self._require_target(one)
+        for new_fault in (fault, *more):
+            self._require_target(new_fault)
         self._ready()
-        undos = [self._register_undo(one, self._name(one)) for one in (fault, *more)]
+        undos = [
+            self._register_undo(new_fault, self._numbered_name(new_fault))
+            for new_fault in (fault, *more)
+        ]
         begin_s = self._inject(undos, when)
-        self._each(
-            undos, lambda u: self._prove(u.name, "bites", partial(u.fault.bites, target), BITE)
+        self._in_parallel(
+            undos,
+            lambda undo: self._prove(undo.name, "bites", partial(undo.fault.bites, target), BITE),
         )
         yield
-        for undo in (u for u in undos if u.fault.ends_with_boot):
-            if self._lost_power(undo.fault, begin_s):
+        for undo in undos:
+            if undo.fault.ends_with_boot and self._lost_power(undo.fault, begin_s):
                 undo.forget()  # to wait until the node has booted would prove nothing more
         left = [undo for undo in undos if not undo.is_done]
         for undo in left:
             self._prove(undo.name, "still bites", partial(undo.fault.bites, target), timedelta())
-        self._each(left, _Undo.lift)
-        self._each(left, lambda undo: self._prove_gone(undo.fault, undo.name))
+        self._in_parallel(left, _Undo.lift)
+        self._in_parallel(left, lambda undo: self._prove_gone(undo.fault, undo.name))
 
     def close(self) -> None:
         """Lift every fault that is still in place, the last one first.
@@ -136,21 +142,23 @@ class Injector:
             raise
 
     def _inject(self, undos: Sequence[_Undo], when: Trigger | None) -> float:
-        """Inject the faults, at their trigger if they have one, and return when that began."""
-        aimed_s = self._await(when) if when else 0.0
+        """Inject the faults of `undos`, at the trigger `when` if any; return when that began."""
+        aimed_s = self._wait_for_trigger(when) if when else 0.0
         begin_s = lab_time.now_s()
         for undo in undos:
             self._announce(undo.fault, undo.name)
-        self._each(undos, lambda undo: undo.fault.inject(self._target))
+        self._in_parallel(undos, lambda undo: undo.fault.inject(self._target))
         late_s = lab_time.now_s() - aimed_s
-        for undo in undos if when else ():
-            self._timeline.note(
-                Triggered(fault=undo.name, trigger=str(when), aimed_s=aimed_s, late_s=late_s)
-            )
+        if when:
+            for undo in undos:
+                self._timeline.note(
+                    Triggered(fault=undo.name, trigger=str(when), aimed_s=aimed_s, late_s=late_s)
+                )
         return begin_s
 
     def _announce(self, fault: Fault, name: str) -> None:
-        noted = self._timeline.note(_injecting(fault, name, running_plan(self._target)))
+        """Note on the record that `fault` is injected now, and which error lines it expects."""
+        noted = self._timeline.note(_injection_event(fault, name, running_plan(self._target)))
         leaving = noted.effects.leave if noted.effects else noted.may_be_fenced
         self._avoided.enter_context(avoiding(self._target, leaving))
         if hasattr(fault, "expects"):  # optional in a user's fault
@@ -160,33 +168,38 @@ class Injector:
         if isinstance(fault, ShellFault) and fault.deadline > DEFAULT_DEADLINE:
             reporter.say(f"injecting (at most {fault.deadline.total_seconds():.0f} s) {name}")
 
-    def _await(self, trigger: Trigger) -> float:
+    def _wait_for_trigger(self, trigger: Trigger) -> float:
+        """Wait for `trigger`, and return the moment that it aims at.
+
+        Raise Invalid if none comes.
+        """
         try:
             within = self._target.timings.patience
             return trigger.wait(self._target, self._timeline, within=within)
         except Timeout as error:
             raise Invalid(f"no honest test: the trigger did not come, {error}") from None
 
-    def _name(self, fault: Fault) -> str:
+    def _numbered_name(self, fault: Fault) -> str:
         """Return the fault's name, with a number if the test has injected the same one before."""
         form = as_json(fault)
-        earlier = sum(one.form == form for one in self._timeline.of(FaultInjecting))
+        earlier = sum(event.form == form for event in self._timeline.of(FaultInjecting))
         return f"{fault.name} ({earlier + 1})" if earlier else fault.name
 
     def _lost_power(self, fault: Fault, since_s: float) -> bool:
-        """Return whether each victim has lost its power since then."""
+        """Return whether each victim of `fault` has lost its power since `since_s`."""
         changes = (e for e in self._timeline.of(PowerChange) if e.at_s >= since_s)
         lost = {change.node for change in changes if change.change in POWER_LOST}
         return {node.name for node in fault.victims} <= lost
 
     def _register_undo(self, fault: Fault, name: str) -> _Undo:
+        """Return the undo of `fault`, which `close` and the expiry will run if nobody else does."""
         undo = _Undo(fault, name, self._target, self._timeline, self._expiry)
         self._undo.callback(undo.clean_up)
         self._undos.append(undo)
         return undo
 
-    def _each(self, undos: Sequence[_Undo], act: Callable[[_Undo], None]) -> None:
-        """Act on several faults in parallel. All have ended before the first error is raised.
+    def _in_parallel(self, undos: Sequence[_Undo], act: Callable[[_Undo], None]) -> None:
+        """Call `act` on all `undos` in parallel. All have ended before an error is raised.
 
         An interrupt waits for none of them, but a revert does.
         """
@@ -212,10 +225,12 @@ class Injector:
                 self._timeline.note(FaultStep(fault=name, step="gone"))
                 return
         late = f"not in {lab_time.now_s() - begin_s:.0f} s: {name} is gone, after {REVERTS} reverts"
-        said = fault.last_answer(self._target) if isinstance(fault, ShellFault) else ""
-        raise Invalid(f"no honest test: {late}{f'; {said}' if said else ''}")
+        answer = fault.last_answer(self._target) if isinstance(fault, ShellFault) else ""
+        detail = f"; {answer}" if answer else ""
+        raise Invalid(f"no honest test: {late}{detail}")
 
     def _prove(self, name: str, step: Step, fact: Callable[[], bool], within: timedelta) -> None:
+        """Wait until `fact` holds, and note `step` for the fault `name`. Else raise Invalid."""
         try:
             wait_until(f"{name} {STEPS[step]}", fact, within=within)
         except Timeout as error:
@@ -241,7 +256,7 @@ class _Undo:
             self._end("lifted")
 
     def clean_up(self) -> None:
-        """Lift it after a failed test. A lab's node that hangs takes no command, so it is reset."""
+        """Lift the fault after a failed test. A lab's node that hangs is reset instead."""
         if self.is_done:
             return
         record, victims = self._timeline.record(), [node.name for node in self.fault.victims]
@@ -258,19 +273,24 @@ class _Undo:
         self._end("ended")
 
     def _end(self, step: Step) -> None:
+        """Mark the fault as over, cancel its expiry, and note `step` on the record."""
         self.is_done = True
         self._expiry.cancel()
         self._timeline.note(FaultStep(fault=self.name, step=step))
 
 
-def _effects(fault: Fault, plan: Plan) -> Effects | None:
-    """A user's fault need not state its effects. `record/effects.py` then assumes the most."""
+def _stated_effects(fault: Fault, plan: Plan) -> Effects | None:
+    """Return the effects that `fault` states itself, or None.
+
+    A user's fault need not state its effects. `record/effects.py` then assumes the most.
+    """
     stated = getattr(type(fault), "effects", None)
     shipped = type(fault).__module__.startswith("quorate.faults.")
     return fault.effects(plan) if stated and (shipped or stated is not ShellFault.effects) else None
 
 
-def _injecting(fault: Fault, name: str, plan: Plan) -> FaultInjecting:
+def _injection_event(fault: Fault, name: str, plan: Plan) -> FaultInjecting:
+    """Return the event that records the injection of `fault` under `name`."""
     return FaultInjecting(
         fault=name,
         victims=tuple(node.name for node in fault.victims),
@@ -278,6 +298,6 @@ def _injecting(fault: Fault, name: str, plan: Plan) -> FaultInjecting:
         disturbs_guests=fault.disturbs_guests,
         ends_with_boot=fault.ends_with_boot,
         blinds=fault.blinds,
-        effects=_effects(fault, plan),
+        effects=_stated_effects(fault, plan),
         form=as_json(fault),
     )

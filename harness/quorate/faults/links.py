@@ -41,30 +41,39 @@ class CarrierLoss(NodeFault):
 
     @property
     def name(self) -> str:
+        """The name, as `carrier loss of alpha on lan and backplane`."""
         return f"carrier loss of {self.node} on {' and '.join(self.networks)}"
 
     def effects(self, plan: Plan) -> Effects:
-        return of_links(plan.topology, self.victims, self.networks)
+        """Return that the node may leave the cluster if it loses all rings."""
+        return effects_on_links(plan.topology, self.victims, self.networks)
 
     def impact(self, topology: Topology) -> Impact | None:
+        """Return what must follow when the node is cut off on these networks."""
         return impact_of_cut(topology, self.victims, self.networks)
 
     def inject(self, target: Target) -> None:
-        self._set(target, up=False)
+        """Set the node's links down."""
+        self._set_carriers(target, up=False)
 
     def bites(self, target: Target) -> bool:
+        """Return whether none of the links has a carrier."""
         return not any(self._carriers(target))
 
     def gone(self, target: Target) -> bool:
+        """Return whether each of the links has a carrier."""
         return all(self._carriers(target))
 
     def lift(self, target: Target) -> None:
-        self._set(target, up=True)
+        """Set the node's links up."""
+        self._set_carriers(target, up=True)
 
     def _carriers(self, target: Target) -> list[bool]:
+        """Return whether the node has a carrier, for each of the networks."""
         return [target.links.carrier(self.node.name, network) for network in self.networks]
 
-    def _set(self, target: Target, *, up: bool) -> None:
+    def _set_carriers(self, target: Target, *, up: bool) -> None:
+        """Set the node's links on all the networks `up`, or down."""
         for network in self.networks:
             target.links.set_carrier(self.node.name, network, up=up)
 
@@ -107,18 +116,23 @@ done"""
 
     @property
     def name(self) -> str:
+        """The name, as `packets of alpha delayed by 200 ms on backplane`."""
         where = " and ".join(self.networks)
         delayed = f"delayed by {self.delay_ms} ms" if self.delay_ms else ""
         limited = f"limited to {self.rate_kbit} kbit/s" if self.rate_kbit else ""
         return f"packets of {self.node} {' and '.join(filter(None, (delayed, limited)))} on {where}"
 
     def effects(self, plan: Plan) -> Effects:
+        """Return no effect for a delay below half of the token, or else those of a cut."""
         if not self.rate_kbit and self.delay_ms < plan.topology.token_ms / 2:
             return Effects(stops_guests=False, fencing="none", lingers=False)
-        return of_links(plan.topology, self.victims, self.networks)
+        return effects_on_links(plan.topology, self.victims, self.networks)
 
     def words(self, plan: Plan) -> dict[str, Any]:
-        """A neighbour on each network must answer a large packet late."""
+        """Return the words of the templates: the cards, netem's options, and the proof.
+
+        A neighbour on each network must answer a large packet late.
+        """
         delay = f" delay {self.delay_ms}ms" if self.delay_ms else ""
         rate = f" rate {self.rate_kbit}kbit" if self.rate_kbit else ""
         sending_ms = PING_BYTES * 8 // self.rate_kbit if self.rate_kbit else 0
@@ -127,8 +141,8 @@ done"""
             "how": delay + rate,
             "least_ms": self.delay_ms + sending_ms,
             "each_late": " && ".join(
-                f"late {card_of(self.node, one)} {neighbour(plan.topology, self.node, one)}"
-                for one in self.networks
+                f"late {card_of(self.node, network)} {neighbour(plan.topology, self.node, network)}"
+                for network in self.networks
             ),
         }
 
@@ -142,7 +156,7 @@ def card_of(node: Node, network: str) -> str:
 
 def neighbour(topology: Topology, node: Node, network: str) -> str:
     """Return another address on a network: the gateway, or a node's. Raises Unsupported."""
-    others = (one.addresses.get(network) for one in topology.nodes.values() if one != node)
+    others = (other.addresses.get(network) for other in topology.nodes.values() if other != node)
     for address in filter(None, (topology.gateways.get(network), *others)):
         return str(address)
     raise Unsupported(f"this needs a neighbour of {node} on {network}")
@@ -152,27 +166,30 @@ def impact_of_cut(
     topology: Topology, ends: Sequence[Node], networks: Collection[str], ports: Collection[int] = ()
 ) -> Impact | None:
     """Return what must follow a cut between two nodes, or between one and all others."""
-    loses_lan = "lan" in networks and not ports and not ends[1:]
-    if of_links(topology, ends, networks, ports).leave:
+    is_between_two = len(ends) > 1
+    loses_lan = "lan" in networks and not ports and not is_between_two
+    if effects_on_links(topology, ends, networks, ports).leave:
         if len(topology.nodes) == 2 and not (topology.qdevices and loses_lan):
             return Impact("isolation", "one is fenced", "may leave", nodes=(*topology.nodes,))
-        return None if ends[1:] else replace(NODE_LOST, limits="isolation")
+        return None if is_between_two else replace(NODE_LOST, limits="isolation")
     if loses_lan:
         return LAN_LOST if topology.ping_rule and topology.replication != "lan" else None
     guests = topology.guests.values() if topology.replication in networks else ()
-    cut = [g for g in guests if g.volume and (not ports or g.port in ports)]
-    if only := tuple(g.name for g in cut if all(end.name in g.nodes for end in ends)):
+    cut = [guest for guest in guests if guest.volume and (not ports or guest.port in ports)]
+    if only := tuple(guest.name for guest in cut if all(end.name in guest.nodes for end in ends)):
         return Impact("replication_loss", guests="wait", outdates=True, only=only)
     return None if "mgmt" in networks else HARMLESS  # there, it hinders a later fencing
 
 
-def of_links(
+def effects_on_links(
     topology: Topology,
     nodes: Iterable[Node],
     networks: Collection[str],
     ports: Collection[int] = (),
 ) -> Effects:
-    """Return what a fault of some links can cause. One ring is enough to keep the membership."""
-    if all(r.network in networks and (not ports or r.port in ports) for r in topology.rings):
+    """Return what a fault of the links of `nodes` can cause. One ring keeps the membership."""
+    if all(
+        ring.network in networks and (not ports or ring.port in ports) for ring in topology.rings
+    ):
         return Effects(leave=tuple(node.name for node in nodes), lingers=False)
     return Effects(fencing="none", lingers=False)

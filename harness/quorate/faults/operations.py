@@ -9,7 +9,13 @@ from lxml import etree
 from pydantic import Field
 from pydantic.dataclasses import dataclass
 
-from quorate.faults.fault import NodeFault, ShellFault, of_moving, run_when_reachable, succeeds
+from quorate.faults.fault import (
+    NodeFault,
+    ShellFault,
+    effects_of_moving,
+    run_when_reachable,
+    succeeds,
+)
 from quorate.faults.impact import GUESTS_MOVE, Impact
 from quorate.plan.plan import Plan
 from quorate.plan.references import AbsolutePath, Guest, Node
@@ -79,17 +85,23 @@ class Move(ShellFault):
 
     @property
     def victims(self) -> tuple[Node, ...]:
+        """The node that the guest leaves."""
         return (self.source,)
 
     def effects(self, plan: Plan) -> Effects:
-        return of_moving(self.guest, plan)
+        """Return that the guest may move, with others on its volume."""
+        return effects_of_moving(self.guest, plan)
 
     def impact(self, topology: Topology) -> Impact | None:
+        """Return that the guest must move to the destination."""
         return replace(GUESTS_MOVE, destination=self.destination.name)
 
     def words(self, plan: Plan) -> dict[str, Any]:
-        """A twin may have constraints of earlier moves, which `--clear` removes too."""
-        resource = _moved(self.guest, plan)
+        """Return the words of the templates, with a command that restores earlier constraints.
+
+        A twin may have constraints of earlier moves, which `--clear` removes too.
+        """
+        resource = _resource_to_move(self.guest, plan)
         locations = plan.twin.configured(f"constraints/rsc_location[@rsc='{resource}']")
         earlier = (xml for xml in locations if xml.get("id", "").startswith("cli-"))
         texts = (etree.tostring(xml, encoding="unicode", with_tail=False) for xml in earlier)
@@ -97,8 +109,8 @@ class Move(ShellFault):
         return {**super().words(plan), "resource": resource, "restore": restore}
 
 
-def _moved(guest: Guest, plan: Plan) -> str:
-    """Return what the administrator moves: the whole group, and for an added VM its service."""
+def _resource_to_move(guest: Guest, plan: Plan) -> str:
+    """Return the id that moves `guest`: its whole group, and for an added VM its service."""
     name, configured = guest.resource, plan.twin.configured
     if name.startswith("with-") and (added := configured(f"constraints/*[@id='{name}-with']")):
         leader = added[0].get("with-rsc", "")
@@ -107,8 +119,11 @@ def _moved(guest: Guest, plan: Plan) -> str:
     return groups[0].get("id", "") if groups else name
 
 
-def _undo(plan: Plan, path: str) -> str:
-    """Return the option of crm_attribute that restores a setting. crmsh leaves `standby=off`."""
+def _restoring_option(plan: Plan, path: str) -> str:
+    """Return the option of crm_attribute that restores the nvpair at `path` of a twin's CIB.
+
+    crmsh leaves `standby=off`.
+    """
     pairs = plan.twin.configured(path)
     return f"--update {shlex.quote(pairs[0].get('value', ''))}" if pairs else "--delete"
 
@@ -137,14 +152,17 @@ class Standby(NodeFault):
     ends_with_boot = False
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that guests may move, but no node may leave the cluster."""
         return Effects(leave=())
 
     def place(self, plan: Plan) -> Node | None:
+        """Return None: the commands run on another member."""
         return None
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates, with the option `$undo` that restores `standby`."""
         path = f"nodes/node[@uname='{self.node}']/*/nvpair[@name='standby']"
-        return {**super().words(plan), "undo": _undo(plan, path)}
+        return {**super().words(plan), "undo": _restoring_option(plan, path)}
 
 
 @dataclass(frozen=True)
@@ -170,7 +188,8 @@ crm_mon --output-as=xml --include=none,options | grep -q 'maintenance-mode="true
     ends_with_boot = False
 
     def words(self, plan: Plan) -> dict[str, Any]:
-        return {"undo": _undo(plan, "crm_config/*/nvpair[@name='maintenance-mode']")}
+        """Return the words of the templates: the option `$undo` that restores the property."""
+        return {"undo": _restoring_option(plan, "crm_config/*/nvpair[@name='maintenance-mode']")}
 
 
 @dataclass(frozen=True)
@@ -200,6 +219,7 @@ class MemoryNeed(ShellFault):
     ends_with_boot = False
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates, with the guest's `$resource` and `$planned` MiB."""
         planned = plan.guests[self.guest.name].memory_mib
         return {**super().words(plan), "resource": self.guest.resource, "planned": planned}
 
@@ -237,6 +257,7 @@ class AlteredFile(NodeFault):
     ends_with_boot = False
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates, with the script for a shell as `$quoted`."""
         return {**super().words(plan), "quoted": shlex.quote(self.script)}
 
 
@@ -265,14 +286,17 @@ class FaultyFenceAgent(ShellFault):
 
     @property
     def name(self) -> str:
+        """The name, as `fence agent slow by 30 s on alpha and bravo`."""
         delay = "" if self.how == "refusing" else f" by {self.delay_s} s"
         return f"fence agent {self.how}{delay} on {' and '.join(map(str, self.nodes))}"
 
     @property
     def victims(self) -> tuple[Node, ...]:
+        """The nodes whose fence agent is covered."""
         return self.nodes
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the error lines that Pacemaker logs about a refused fencing."""
         if self.how == "refusing":
             why = "Pacemaker reports each fencing that failed"
             yield ExpectedError(pattern=FAILED_FENCING, why=why, alarms=(Alarm.FAILED_FENCING,))
@@ -285,11 +309,11 @@ class FaultyFenceAgent(ShellFault):
             target.shell.check(node, COVER)
 
     def bites(self, target: Target) -> bool:
-        """The agent of at least one node is covered. A node that booted anew has its own."""
+        """Return whether the agent of any node is covered. A boot uncovers it."""
         return any(succeeds(target, node, COVERED) for node in self.nodes)
 
     def gone(self, target: Target) -> bool:
-        """Each node answers, and its agent is not covered."""
+        """Return whether each node answers, and its agent is not covered."""
         return all(succeeds(target, node, f"! {COVERED}") for node in self.nodes)
 
     def lift(self, target: Target) -> None:

@@ -14,7 +14,7 @@ from quorate.target.target import Target
 
 
 class OwnFault(BaseModel):
-    """Where its class is, and its fields. Only `lift` runs the user's code."""
+    """A user's fault as stored: where its class is, and its fields. Only `lift` runs its code."""
 
     name: str
     defined_in: str
@@ -26,22 +26,23 @@ class OwnFault(BaseModel):
     def lift(self, target: Target) -> None:
         """Import the fault's file, and lift it."""
         try:
-            reader = TypeAdapter(self._imported())
+            reader = TypeAdapter(self._import_class())
             fault = reader.validate_python(self.values, context={"plan": target.plan})
         except Exception as error:  # noqa: BLE001  the user's file may raise anything
             way_out = "fix it, then type `quorate fault lift --all`"
             raise LabError(f"{self.defined_in}: {first_line(error)}; {way_out}") from None
         fault.lift(target)
 
-    def _imported(self) -> type[Fault]:
+    def _import_class(self) -> type[Fault]:
+        """Import the user's file, and return the fault's class."""
         sys.path[:0] = [folder for folder in self.import_path if folder not in sys.path]
         spec = spec_from_file_location(self.module, self.defined_in)
         assert spec
         assert spec.loader
         module = sys.modules[self.module] = module_from_spec(spec)
         spec.loader.exec_module(module)
-        found: type[Fault] = getattr(module, self.class_name)
-        return found
+        fault_class: type[Fault] = getattr(module, self.class_name)
+        return fault_class
 
 
 def stored_form(fault: Fault) -> dict[str, JsonValue]:

@@ -9,7 +9,7 @@ from pydantic.dataclasses import dataclass
 
 from quorate.faults.fault import NodeFault
 from quorate.faults.impact import LAN_LOST, Impact
-from quorate.faults.links import card_of, impact_of_cut, neighbour, of_links
+from quorate.faults.links import card_of, effects_on_links, impact_of_cut, neighbour
 from quorate.plan.plan import RINGS, Plan
 from quorate.plan.references import Network, Node
 from quorate.plan.topology import Topology
@@ -69,6 +69,7 @@ class DroppedTraffic(NodeFault):
 
     @property
     def name(self) -> str:
+        """The name, as `all incoming packets of alpha dropped on backplane`."""
         share = "all" if self.percent == 100 else f"{self.percent} % of all"
         way = {"both": "", "in": " incoming", "out": " outgoing"}[self.way]
         between = f" with {self.peer}" if self.peer else ""
@@ -80,13 +81,15 @@ class DroppedTraffic(NodeFault):
 
     @property
     def may_be_fenced(self) -> tuple[Node, ...]:
-        """Two nodes that do not hear each other may fence each other."""
+        """The node and its peer: two that do not hear each other may fence each other."""
         return (self.node, self.peer) if self.peer else (self.node,)
 
     def effects(self, plan: Plan) -> Effects:
-        return of_links(plan.topology, self.may_be_fenced, self.networks, self.ports)
+        """Return that the nodes may leave the cluster if all rings are hit."""
+        return effects_on_links(plan.topology, self.may_be_fenced, self.networks, self.ports)
 
     def impact(self, topology: Topology) -> Impact | None:
+        """Return what must follow a lossy link or a cut; None if the loss ends by itself."""
         if self.for_ms:
             return None
         if self.percent < 100:
@@ -94,6 +97,7 @@ class DroppedTraffic(NodeFault):
         return impact_of_cut(topology, self.may_be_fenced, self.networks, self.ports)
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates: nft's `$rules`, and commands that send a packet."""
         stimulus = self._stimulus(plan)
         at_once = f"\ncode=$?; {stimulus}exit $code" if self.for_ms else ""  # before it has ended
         return {"rules": "\n".join(self._rules()), "stimulus": stimulus, "at_once": at_once}
@@ -112,6 +116,7 @@ class DroppedTraffic(NodeFault):
         return f"{text} > /dev/udp/{address}/{(*self.ports, DISCARD)[0]}; "
 
     def _rules(self) -> Iterator[str]:
+        """Yield the nft commands that drop the packets."""
         yield f"add table {TABLE}"
         if self.for_ms:
             yield f"add set {TABLE} meanwhile {{ type mark; flags timeout; }}"
@@ -162,9 +167,11 @@ end"""
     features = ("ping rule",)
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that guests may move, but no node may leave the cluster."""
         return Effects(leave=())
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates: the `$gateway`, and the `$card` that leads there."""
         return {
             "gateway": neighbour(plan.topology, self.node, "lan"),
             "card": card_of(self.node, "lan"),
@@ -211,6 +218,7 @@ cat nf_conntrack_buckets > nf_conntrack_max"""
     has booted anew tracks no connections, and has no limit."""
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates, with the number of `$connections` that must last."""
         connections = len(plan.topology.rings) * (len(plan.topology.nodes) - 1)
         connections += len(plan.topology.qdevices)
         if plan.topology.replication and self.node in plan.topology.data_nodes:
@@ -222,4 +230,5 @@ cat nf_conntrack_buckets > nf_conntrack_max"""
         }
 
     def impact(self, topology: Topology) -> Impact | None:
+        """Return that the guests must move if there is a ping rule; or else None."""
         return LAN_LOST if topology.ping_rule else None

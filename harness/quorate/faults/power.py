@@ -40,15 +40,19 @@ class PowerOff(NodeFault):
     fencing_allowed = True
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that the node loses its power and leaves the cluster."""
         return Effects(leave=(self.node.name,), power="cut", lingers=False)
 
     def inject(self, target: Target) -> None:
+        """Switch the node's power off."""
         target.power.power_off(self.node.name)
 
     def bites(self, target: Target) -> bool:
+        """Return whether the node is off."""
         return not target.power.is_running(self.node.name)
 
     def gone(self, target: Target) -> bool:
+        """Return whether the node has power."""
         return not self.bites(target)
 
     def lift(self, target: Target) -> None:
@@ -77,18 +81,23 @@ class FrozenNode(NodeFault):
     fencing_allowed = True
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that the node may leave the cluster while it is frozen."""
         return Effects(leave=(self.node.name,), lingers=False)
 
     def inject(self, target: Target) -> None:
+        """Pause the node's CPUs."""
         target.power.pause(self.node.name)
 
     def bites(self, target: Target) -> bool:
+        """Return whether the node is paused."""
         return target.power.is_paused(self.node.name)
 
     def gone(self, target: Target) -> bool:
+        """Return whether the node has power, and is not paused."""
         return target.power.is_running(self.node.name) and not self.bites(target)
 
     def lift(self, target: Target) -> None:
+        """Let the node's CPUs run again."""
         target.power.unpause(self.node.name)
 
 
@@ -118,18 +127,24 @@ class Shutdown(NodeFault):
     bites_in_silence = True
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that the node leaves the cluster and is shut down."""
         return Effects(leave=(self.node.name,), power="shut down")
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the error line that libvirt's daemon logs in a shutdown."""
         pattern = r"^libvirtd: Cannot write data: Broken pipe$"
         why = "systemd ends the clients of libvirt's daemon before the daemon"
         yield self.logs(pattern, why)
 
     def bites(self, target: Target) -> bool:
-        """Check the power first: SSH to a node that is off waits for its whole timeout."""
+        """Return whether the node is off, or is shutting down.
+
+        Check the power first: SSH to a node that is off waits for its whole timeout.
+        """
         return not target.power.is_running(self.node.name) or super().bites(target)
 
     def gone(self, target: Target) -> bool:
+        """Return whether the node has power again."""
         return target.power.is_running(self.node.name)
 
     def lift(self, target: Target) -> None:
@@ -165,6 +180,7 @@ class Fencing(NodeFault):
     bites_in_silence = True
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that the node is fenced by hand, and leaves the cluster."""
         return Effects(leave=(self.node.name,), fencing="by hand")
 
     def inject(self, target: Target) -> None:

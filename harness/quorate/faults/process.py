@@ -64,15 +64,17 @@ class ProcessFault(NodeFault):
     fencing_allowed = True
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that the node may leave the cluster, unless the program is libvirtd."""
         return Effects(leave=() if self.program == "libvirtd" else (self.node.name,))
 
     def impact(self, topology: Topology) -> Impact | None:
+        """Return that the node is fenced without Corosync, and may be without other daemons."""
         if self.program == "corosync":
             return NODE_LOST
         return DAEMON_LOST
 
     def expects(self, plan: Plan) -> Iterator[ExpectedError]:
-        """What the other programs report, and a promotion that fails if the node is fenced."""
+        """Yield the errors of the other daemons, and of a promotion after a fencing."""
         if self.program.startswith(("pacemaker", "corosync")):
             why = "Pacemaker's daemons report the one that is lost, and some end without it"
             yield self.logs(ENDED, why, Alarm.CRASHED_DAEMON)
@@ -91,6 +93,7 @@ class ProcessFault(NodeFault):
             yield self.logs(LIBVIRT, MISSED, Alarm.FAILED_AGENT, Alarm.CRASHED_DAEMON)
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates: the `$pattern` of the program for pgrep."""
         return {"pattern": pattern_of(self.program)}
 
 
@@ -115,7 +118,10 @@ class KilledProcess(ProcessFault):
     bites_in_silence = True
 
     def impact(self, topology: Topology) -> Impact | None:
-        """The unit of corosync-qdevice starts Corosync again, and the node may beat its fencing."""
+        """Return what must follow. With a quorum device, a killed Corosync may come back.
+
+        The unit of corosync-qdevice starts Corosync again, and the node may beat its fencing.
+        """
         if self.program == "corosync" and topology.qdevices:
             return DAEMON_LOST
         return super().impact(topology)
@@ -150,10 +156,11 @@ class ServiceFault(NodeFault):
     service: Name
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that the node may leave the cluster, unless the service is libvirtd."""
         return Effects(leave=() if self.service == "libvirtd" else (self.node.name,))
 
     def expects(self, plan: Plan) -> Iterator[ExpectedError]:
-        """An orderly stop is no error but for those who need the service all the time."""
+        """Yield the errors of those who miss libvirtd. Any other orderly stop causes none."""
         if self.service == "libvirtd":
             yield self.logs(LIBVIRT, MISSED, Alarm.FAILED_AGENT)
 
@@ -203,6 +210,7 @@ class StoppedService(ServiceFault):
     LIFT = f"systemctl start {UNITS}"
 
     def impact(self, topology: Topology) -> Impact | None:
+        """Return what must follow the stop of Corosync or Pacemaker; None for others."""
         return {"corosync": NODE_LEAVES, "pacemaker": GUESTS_MOVE}.get(self.service)
 
 
@@ -212,7 +220,7 @@ def pattern_of(program: str) -> str:
 
 
 def refused_promotion(fenced: Node, plan: Plan | None = None) -> Iterator[ExpectedError]:
-    """Yield what DRBD's agent reports after the fencing of a data node whose kernel worked.
+    """Yield the errors of DRBD's agent after the fencing of `fenced`, whose kernel worked.
 
     Its peer does not yet know that it is lost, so the first promotion fails. The agent tries again.
     """

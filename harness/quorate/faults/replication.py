@@ -10,7 +10,7 @@ from pydantic import Field
 from pydantic.dataclasses import dataclass
 
 from quorate.errors import Unsupported
-from quorate.faults.block_device import drbd
+from quorate.faults.block_device import drbd_log_prefix
 from quorate.faults.fault import NodeFault, run_when_reachable, succeeds
 from quorate.faults.impact import Impact
 from quorate.plan.features import require_features
@@ -89,17 +89,22 @@ drbdadm $options --c-plan-ahead=0 --resync-rate=${{rate_kib}}k $volume"""
 
     @property
     def name(self) -> str:
+        """The name, as `slow resync from 50 % of web's replica on bravo`."""
         share = f" from {self.percent} %" if self.percent else ""
         return f"slow resync{share} of {self.guest}'s replica on {self.node}"
 
     def check_fit(self, plan: Plan) -> None:
-        """At DRBD's default rate, the first share would take longer than the injection may."""
+        """Raise Unsupported for the user's own VM, or if the first share cannot be fast.
+
+        At DRBD's default rate, the first share would take longer than the injection may.
+        """
         super().check_fit(plan)
         if self.guest.image:
             raise Unsupported(f"{self.name} would copy all of your image, with its empty space")
         require_features(plan.topology, ["fast resync"] if self.percent else [], self.name)
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates, with the replica's `$volume` and `$minor`."""
         return {**super().words(plan), "volume": self.guest.disk, "minor": self.guest.minor}
 
 
@@ -129,34 +134,39 @@ class SplitBrain(NodeFault):
 
     @property
     def victims(self) -> tuple[Node, ...]:
+        """Both data nodes of the guest."""
         return (self.node, self.loser)
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that only this guest is disturbed."""
         return Effects(guest=self.guest.name)
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
-        pattern = rf"^kernel: {drbd(self.guest)}: .*(?i:split.brain|error receiving|meta conn)"
+        """Yield the error lines that DRBD logs about the split brain."""
+        pattern = (
+            rf"^kernel: {drbd_log_prefix(self.guest)}: .*(?i:split.brain|error receiving|meta conn)"
+        )
         yield ExpectedError(
             pattern=pattern, why="DRBD reports the split brain", alarms=(Alarm.SPLIT_BRAIN,)
         )
         ends = r"(\[connect-failed\]|Can not disconnect a StandAlone|StandAlone -> Disconnecting)"
         why = "DRBD 9 ends the connection that it has refused"
-        yield ExpectedError(pattern=rf"^kernel: {drbd(self.guest)}: .*{ends}", why=why)
+        yield ExpectedError(pattern=rf"^kernel: {drbd_log_prefix(self.guest)}: .*{ends}", why=why)
 
     def inject(self, target: Target) -> None:
         """Stop the guest, write to each replica on its own, and connect them."""
-        target.shell.check(self.node, self._form(STOP))
+        target.shell.check(self.node, self._fill_in(STOP))
         for command in (PART, WRITE, MEET):
             for node in self.victims:
-                target.shell.check(node, self._form(command))
+                target.shell.check(node, self._fill_in(command))
 
     def bites(self, target: Target) -> bool:
-        """No replica is connected, and at least one refuses to connect."""
-        return all(succeeds(target, node, self._form(APART)) for node in self.victims)
+        """Return whether no replica is connected."""
+        return all(succeeds(target, node, self._fill_in(APART)) for node in self.victims)
 
     def gone(self, target: Target) -> bool:
-        """Both replicas are connected."""
-        return all(succeeds(target, node, self._form(JOINED)) for node in self.victims)
+        """Return whether both replicas are connected."""
+        return all(succeeds(target, node, self._fill_in(JOINED)) for node in self.victims)
 
     def lift(self, target: Target) -> None:
         """Discard the data of one replica, as a person does who knows which one is newer.
@@ -165,11 +175,12 @@ class SplitBrain(NodeFault):
         """
         if not self.gone(target):
             purpose = f"the replicas of {self.guest} are connected"
-            run_when_reachable(target, self.loser, self._form(DISCARD), purpose)
-            run_when_reachable(target, self.node, self._form(JOIN), purpose)
-            target.shell.check(self.elsewhere(target), self._form(PROBE))
+            run_when_reachable(target, self.loser, self._fill_in(DISCARD), purpose)
+            run_when_reachable(target, self.node, self._fill_in(JOIN), purpose)
+            target.shell.check(self.elsewhere(target), self._fill_in(PROBE))
 
-    def _form(self, command: str) -> str:
+    def _fill_in(self, command: str) -> str:
+        """Return `command` with the names of the guest and its volume filled in."""
         guest, disk = self.guest, self.guest.disk
         return Template(command).safe_substitute(
             vm=guest.resource,

@@ -47,5 +47,6 @@ rm -f {OWN} && nft add table {TABLE} && nft delete table {TABLE}"""
     disturbs_guests = False
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates: the silent `$server`, and the `$card` to it."""
         server = neighbour(plan.topology, self.node, "lan")
         return {"server": server, "card": card_of(self.node, "lan")}

@@ -57,13 +57,16 @@ rm {KEPT}"""
     fencing_allowed = True
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that the node may leave the cluster, and that a watchdog may reset it."""
         resets = plan.topology.fencing.watchdog_s
         return Effects(leave=(self.node.name,), power="may be cut" if resets else "kept")
 
     def impact(self, topology: Topology) -> Impact | None:
+        """Return that the node is lost if the cluster fences by a watchdog; or else None."""
         return replace(NODE_LOST, limits="lost_disk") if topology.fencing.watchdog_s else None
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the error lines that SBD, the node and its guests log without the disk."""
         yield self.logs(UNREADABLE, "SBD cannot read its slot")
         why = "the node and its guests have lost their disk"
         yield self.logs(f"{NOT_OF_THE_SYSTEM_DISK}(?:{FAILED_IO})", why, Alarm.IO_ERROR)

@@ -29,6 +29,7 @@ class FullDisk(NodeFault):
     bites_in_silence = True
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the error lines about writes that fail on the full file system."""
         yield self.logs(UNWRITTEN, "a write to the full file system fails", Alarm.CRIT)
 
 
@@ -153,9 +154,11 @@ done"""
     ends_with_boot = False
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the error lines that md logs about the failed disk."""
         pattern = r"^kernel: md/raid1:md[01]: (Disk failure on |Operation continuing on )"
         why = "md reports the failed disk, and goes on with the other one"
         yield self.logs(pattern, why, Alarm.IO_ERROR)
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates: `$legs`, the disk's partitions without numbers."""
         return {"legs": LEGS[self.disk]}

@@ -114,7 +114,7 @@ LOADS: dict[Resource, Load] = {
 }
 
 
-def limited(resource: Limited, level: int) -> Load:
+def partial_load(resource: Limited, level: int) -> Load:
     """Return a load that takes only a part of a resource.
 
     The level is the memory left in MiB, the number of programs that compute, or the MiB that are
@@ -150,9 +150,11 @@ class LoadFault(NodeFault):
 
     @property
     def _load(self) -> Load:
+        """The program that takes the resource."""
         raise NotImplementedError
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the OOM killer's line, if the load makes it end a program."""
         if killed := self._load.killed:
             pattern = rf"^kernel: Out of memory: Killed process \d+ \({killed}"
             yield self.logs(
@@ -160,7 +162,8 @@ class LoadFault(NodeFault):
             )
 
     def words(self, plan: Plan) -> dict[str, Any]:
-        properties = "".join(f' --property="{one}"' for one in self._load.properties)
+        """Return the words of the templates: the fields of the `Load`."""
+        properties = "".join(f' --property="{setting}"' for setting in self._load.properties)
         return {**vars(self._load), "properties": properties}
 
 
@@ -179,13 +182,16 @@ class Stress(LoadFault):
 
     @property
     def name(self) -> str:
+        """The name, as `page cache of alpha used up`."""
         return f"{self.resource.replace('_', ' ')} of {self.node} used up"
 
     @property
     def _load(self) -> Load:
+        """The program that uses up the whole resource."""
         return LOADS[self.resource]
 
     def impact(self, topology: Topology) -> Impact | None:
+        """Return that a guest crashes if the memory is protected, or else no harm."""
         return Impact("guest_crash") if self.resource == "protected_memory" else HARMLESS
 
 
@@ -211,10 +217,12 @@ class Pressure(LoadFault):
 
     @property
     def name(self) -> str:
+        """The name, as `memory of alpha: 150 MiB left`."""
         units = {"memory": "MiB left", "processors": "busy programs", "replica_disk": "MiB/s read"}
         what = self.resource.replace("_", " ")
         return f"{what} of {self.node}: {self.level} {units[self.resource]}"
 
     @property
     def _load(self) -> Load:
-        return limited(self.resource, self.level)
+        """The program that takes the resource up to the level."""
+        return partial_load(self.resource, self.level)

@@ -70,14 +70,18 @@ done"""
     deadline = timedelta(minutes=5)
 
     def effects(self, plan: Plan) -> Effects:
+        """Return that guests may move, but no node may leave the cluster."""
         return Effects(leave=())
 
     def words(self, plan: Plan) -> dict[str, Any]:
+        """Return the words of the templates, with the node's `$volumes` and LVM's `$device`."""
         volumes = " ".join(volume.name for volume in plan.topology.volumes_on(self.node))
         return {**super().words(plan), "volumes": volumes, "device": self.group.replace("-", "--")}
 
     def expects(self, plan: Plan) -> Iterable[ExpectedError]:
+        """Yield the error lines that the pool, and DRBD for each guest on it, log."""
         yield self.logs(FULL, "the pool has no free block", Alarm.IO_ERROR)
-        for guest in (one for one in plan.topology.guests.values() if self.node.name in one.nodes):
-            yield failed_disk_of(guest)
-            yield stalled_peer_of(guest, self.node, plan)
+        for guest in plan.topology.guests.values():
+            if self.node.name in guest.nodes:
+                yield failed_disk_of(guest)
+                yield stalled_peer_of(guest, self.node, plan)

@@ -30,12 +30,15 @@ class Reported:
     """An event on the record, such as one of the data nodes' agents. A subclass knows it."""
 
     def met_by(self, event: Event) -> bool:
+        """Return whether `event` is the one that the trigger waits for."""
         raise NotImplementedError
 
     def __call__(self, _: Target, timeline: Timeline, within: timedelta) -> float:
+        """Wait for the event on `timeline`, and return its time. Raise Timeout after `within`."""
         met_s: queue.SimpleQueue[float] = queue.SimpleQueue()
 
         def hear(event: Event) -> None:
+            """Pass on the time of `event` if it is the awaited one."""
             if self.met_by(event):
                 met_s.put(event.at_s)
 
@@ -55,6 +58,7 @@ class Promotion(Reported):
     kind: Literal["promotion"] = "promotion"
 
     def met_by(self, event: Event) -> bool:
+        """Return whether `event` reports that the replica has just become primary on the node."""
         storage = storage_of(self.guest.disk)
         return (
             isinstance(event, ReplicaChange)
@@ -73,6 +77,7 @@ class Start(Reported):
     kind: Literal["start"] = "start"
 
     def met_by(self, event: Event) -> bool:
+        """Return whether `event` is a sample of the node with a process of the guest."""
         return (
             isinstance(event, NodeSample)
             and event.node == self.node.name
@@ -88,6 +93,7 @@ class Resync(Reported):
     kind: Literal["resync"] = "resync"
 
     def met_by(self, event: Event) -> bool:
+        """Return whether `event` reports that a resync of the guest begins."""
         return (
             isinstance(event, ReplicaChange)
             and event.guest == self.guest.name
@@ -110,6 +116,7 @@ class Logged:
     kind: Literal["logged"] = "logged"
 
     def __call__(self, target: Target, _: Timeline, within: timedelta) -> float:
+        """Wait until the node logs the line, and return the time. Raise Timeout after `within`."""
         command = FIRST_LINE.format(pattern=shlex.quote(self.pattern), program=self.program)
         try:
             target.shell.check(self.node, f"bash -c {shlex.quote(command)}", deadline=within)
