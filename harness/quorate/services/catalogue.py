@@ -52,13 +52,15 @@ def add_service[S: type[GuestService]](service: S) -> S:
 
 
 def _mistake(service: object) -> str:
+    """Return what is wrong with the user's class `service`, or ""."""
     if not (inspect.isclass(service) and issubclass(service, GuestService)):
         return "give a subclass of GuestService"
     unset = [name for name in ("kind", "start") if not getattr(service, name, "")]
     if lacking := [*unset, *sorted(service.__abstractmethods__)]:
         return f"define {', '.join(lacking)}"
-    if not re.fullmatch(SERVICE_NAME, service.kind) or service.kind in _built_in():
-        return f"kind: write small letters, digits and dashes, and none of {', '.join(_built_in())}"
+    if not re.fullmatch(SERVICE_NAME, service.kind) or service.kind in _built_in_kinds():
+        taken = ", ".join(_built_in_kinds())
+        return f"kind: write small letters, digits and dashes, and none of {taken}"
     if not all(map(PACKAGE.fullmatch, service.packages)):
         return 'packages: write names of Debian packages, as ("etcd-server",)'
     if not all(path.startswith("/") for path in service.files):
@@ -69,7 +71,8 @@ def _mistake(service: object) -> str:
     return ""
 
 
-def _built_in() -> list[str]:
+def _built_in_kinds() -> list[str]:
+    """Return the names of the services that the small image has."""
     return [service.kind for service in SERVICES]
 
 
@@ -79,19 +82,19 @@ def packaged_of(guest: Guest) -> list[type[GuestService]]:
     Raises:
         InputError: the plan names an unknown service.
     """
-    known = sorted({*_built_in(), *PACKAGED, *_added})
+    known = sorted({*_built_in_kinds(), *PACKAGED, *_added})
     for kind in guest.services:
         if kind not in known:
             raise InputError(
                 f"guests.{guest}.services: no service {kind!r}; write one of {', '.join(known)}, "
                 "or run pytest with a conftest.py that calls quorate.add_service"
             )
-    kinds = (kind for kind in guest.services if kind not in _built_in())
+    kinds = (kind for kind in guest.services if kind not in _built_in_kinds())
     return [_added.get(kind) or resolve_name(PACKAGED[kind]) for kind in kinds]
 
 
 def packaged_in(plan: Plan) -> list[type[GuestService]]:
-    """Return `packaged_of` the lab's VMs, each service once, sorted by kind."""
+    """Return the packaged services of all the lab's VMs in `plan`, each once, sorted by kind."""
     vms = (guest for guest in plan.guests.values() if guest.kind == "vm" and not guest.image)
     services = {service for guest in vms for service in packaged_of(guest)}
     return sorted(services, key=lambda service: service.kind)

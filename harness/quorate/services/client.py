@@ -34,24 +34,24 @@ class ServiceClient:
         self._request: Future[Any] | None = None
 
     def read(self) -> None:
-        """See `GuestService.read`."""
+        """Read something small from the service; see `GuestService.read`."""
         self._ask(lambda client: client.read(), self.service.timeout)
 
     def write(self, entry: str) -> int | None:
-        """See `GuestService.write`. No such service says how many entries it holds."""
+        """Send `entry` once. Return None: no such service says how many entries it holds."""
         self._ask(lambda client: client.write(entry), self.service.timeout)
         return None
 
     def read_all(self) -> list[str]:
-        """See `GuestService.read_all`."""
+        """Return all entries that the server holds."""
         return self._ask(lambda client: client.read_all(), READING)
 
     def keep_open(self) -> None:
-        """See `GuestService.keep_open`."""
+        """Open something before the fault; see `GuestService.keep_open`."""
         self._ask(lambda client: client.keep_open(), READING)
 
     def remark(self) -> str:
-        """See `GuestService.remark`."""
+        """Return what became of what `keep_open` opened."""
         return self._ask(lambda client: client.remark(), READING)
 
     def close(self) -> None:
@@ -60,6 +60,7 @@ class ServiceClient:
         self._client = self._request = None
 
         def disconnect() -> None:
+            """Wait for the last request, and then close its client."""
             if client and request:
                 wait([request])
                 with suppress(*self._errors):
@@ -68,6 +69,7 @@ class ServiceClient:
         _in_background(disconnect)  # to say goodbye to a lost server may hang, too
 
     def _ask[T](self, act: Callable[[GuestService], T], timeout: timedelta) -> T:
+        """Return what `act` gets from a client in a thread. Raise RefusedError after `timeout`."""
         deadline_s = lab_time.now_s() + timeout.total_seconds()
         client = self._idle_client(deadline_s)
         self._request = request = _in_background(lambda: act(client))
@@ -99,7 +101,10 @@ class ServiceClient:
 
 
 def _ends_by(request: Future[Any], deadline_s: float) -> bool:
-    return lab_time.wait(lambda s: wait([request], s).done, deadline_s - lab_time.now_s())
+    """Wait for `request` until `deadline_s`, and return whether it has ended."""
+    return lab_time.wait(
+        lambda seconds: wait([request], seconds).done, deadline_s - lab_time.now_s()
+    )
 
 
 def _in_background[T](act: Callable[[], T]) -> Future[T]:
@@ -107,6 +112,7 @@ def _in_background[T](act: Callable[[], T]) -> Future[T]:
     result: Future[T] = Future()
 
     def run() -> None:
+        """Call `act`, and put its result or its error into the future."""
         try:
             result.set_result(act())
         except Exception as error:  # noqa: BLE001  whoever waits for the result gets it

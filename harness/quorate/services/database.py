@@ -28,7 +28,7 @@ class Cursor(Protocol):
         """Run a statement."""
 
     def fetchall(self) -> Sequence[Sequence[str]]:
-        """Return its rows."""
+        """Return the rows of the last statement."""
 
 
 class Database(GuestService):
@@ -49,15 +49,15 @@ class Database(GuestService):
 
     def read(self) -> None:
         """Select a row."""
-        expect(self._column("SELECT words FROM greeting"), [GREETING])
+        expect(self._first_column("SELECT words FROM greeting"), [GREETING])
 
     def write(self, entry: str) -> None:
         """Insert a row and commit it."""
-        self._run("INSERT INTO ledger (entry) VALUES (%s)", entry)
+        self._execute("INSERT INTO ledger (entry) VALUES (%s)", entry)
 
     def read_all(self) -> list[str]:
         """Select all rows."""
-        return self._column("SELECT entry FROM ledger ORDER BY id")
+        return self._first_column("SELECT entry FROM ledger ORDER BY id")
 
     @abstractmethod
     def _connect(self, password: str) -> Cursor:
@@ -69,6 +69,7 @@ class Database(GuestService):
 
     @cached_property
     def _cursor(self) -> Cursor:
+        """The cursor of a connection, which logs in at the first use."""
         file = self._password_file
         try:
             return self._connect(PASSWORD if file is None else password_from(file))
@@ -78,15 +79,17 @@ class Database(GuestService):
             raise_if_ours(error)
             raise RefusedError(self._problem(error)) from None
 
-    def _run(self, statement: str, *values: str) -> None:
+    def _execute(self, statement: str, *values: str) -> None:
+        """Execute `statement` with `values`. Raise RefusedError if the server fails."""
         try:
             self._cursor.execute(statement, values)
         except self.errors as error:
             raise_if_ours(error)
             raise RefusedError(self._problem(error)) from None
 
-    def _column(self, statement: str) -> list[str]:
-        self._run(statement)
+    def _first_column(self, statement: str) -> list[str]:
+        """Execute the query `statement`, and return the first value of each row."""
+        self._execute(statement)
         return [row[0] for row in self._cursor.fetchall()]
 
 
@@ -110,6 +113,7 @@ def password_from(file: str) -> str:
 
 
 def _text_of(file: Path) -> str:
+    """Return the beginning of `file` as UTF-8 text. It must be a regular file."""
     if not file.is_file():  # a pipe could be read only once
         raise FileNotFoundError
     with file.open("rb") as stream:

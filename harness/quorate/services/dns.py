@@ -78,7 +78,7 @@ class Dns(GuestService):
         return [str(text).strip('"') for name, _, text in records if str(name) != "greeting"]
 
     def _ask(self, request: message.Message) -> message.Message:
-        """Send it until an answer comes. An update that arrives twice adds its record once."""
+        """Send `request` until an answer comes. An update that arrives twice counts once."""
         family, kind, _, _, server = socket.getaddrinfo(
             self.address, self.port, type=socket.SOCK_DGRAM
         )[0]

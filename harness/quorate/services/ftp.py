@@ -38,6 +38,7 @@ class Ftp(GuestService):
 
     @cached_property
     def _session(self) -> ftplib.FTP:
+        """The anonymous FTP session, which is opened at the first use."""
         session = ftplib.FTP(timeout=self.timeout_s)
         self.cleanup.callback(session.close)
         session.connect(self.address)
@@ -57,6 +58,7 @@ class Ftp(GuestService):
         return [text for text in map(self._download, self._session.nlst("uploads")) if text]
 
     def _download(self, path: str) -> str:
+        """Return the text of the file at `path` on the server."""
         content = BytesIO()
         self._session.retrbinary(f"RETR {path}", content.write)
         return content.getvalue().decode(errors="replace")

@@ -98,6 +98,6 @@ class GuestService(ABC):
 
 
 def expect(found: object, wanted: object) -> None:
-    """Raise `RefusedError` unless a server's answer is the right one."""
+    """Raise `RefusedError` unless the server's answer `found` is `wanted`."""
     if found != wanted:
         raise RefusedError(f"answered {found!r:.60}")

@@ -34,19 +34,22 @@ Handshake = Callable[[asyncio.StreamReader, asyncio.StreamWriter], Awaitable[str
 
 async def problem(protocol: str, host: str, port: int | None) -> str:
     """Return why the server at `host` and `port` does not serve, or "". Raises OSError."""
-    found = await _shake_hands(HANDSHAKES[protocol], host, port)
-    if protocol == "redis" and found in UNSPOKEN:  # it has no other port for TLS
+    first_problem = await _shake_hands(HANDSHAKES[protocol], host, port)
+    if protocol == "redis" and first_problem in UNSPOKEN:  # it has no other port for TLS
         tls = unchecked_tls(ssl.TLSVersion.TLSv1_2)  # with 1.3, a reset can overtake its alert
         try:
             return await _shake_hands(_redis, host, port, tls)
         except OSError as error:
-            return "" if "_ALERT_" in str(error) else found  # it wants a certificate, or 1.3
-    return found
+            return (
+                "" if "_ALERT_" in str(error) else first_problem
+            )  # it wants a certificate, or 1.3
+    return first_problem
 
 
 async def _shake_hands(
     handshake: Handshake, host: str, port: int | None, tls: ssl.SSLContext | None = None
 ) -> str:
+    """Connect to `host` and `port`, run `handshake`, and return its problem or ""."""
     reader, writer = await asyncio.open_connection(host, port, ssl=tls)
     try:
         return await handshake(reader, writer)
@@ -61,6 +64,7 @@ async def _shake_hands(
 
 
 async def _connected(_reader: asyncio.StreamReader, _writer: asyncio.StreamWriter) -> str:
+    """Return no problem: the open connection is all that `connect://` asks for."""
     return ""
 
 
@@ -81,7 +85,10 @@ async def _any_server(reader: asyncio.StreamReader, writer: asyncio.StreamWriter
 
 
 async def _postgresql(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> str:
-    """Begin a login. The server checks its own state before it looks at pg_hba.conf."""
+    """Begin a login to PostgreSQL, and return why it does not serve, or "".
+
+    The server checks its own state before it looks at pg_hba.conf.
+    """
     writer.write(STARTUP)
     kind, length = struct.unpack(">cI", await reader.readexactly(5))
     if kind not in b"RE" or not 4 < length < 2**16:
@@ -95,6 +102,7 @@ async def _postgresql(reader: asyncio.StreamReader, writer: asyncio.StreamWriter
 
 
 async def _redis(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> str:
+    """Send PING to Redis, and return why it does not serve, or ""."""
     writer.write(b"*1\r\n$4\r\nPING\r\n")
     line = await reader.readuntil()
     if refusal := NOT_READY.match(line):
@@ -105,7 +113,10 @@ async def _redis(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> 
 
 
 async def _greeting(ready: bytes, reader: asyncio.StreamReader, _: asyncio.StreamWriter) -> str:
-    """Read the first line. Send nothing: a mail server takes an early word for a spammer's."""
+    """Return "" if the server's first line matches `ready`, or else the problem.
+
+    It sends nothing: a mail server takes an early word for a spammer's.
+    """
     line = await reader.readuntil()
     if re.match(ready, line):
         return ""

@@ -31,6 +31,7 @@ class Http(Readable):
         """Return the boot id in the guest's page."""
 
         async def trace(event: str, _: object) -> None:
+            """Call `connected` when httpx reports a new connection."""
             if event == "connection.connect_tcp.complete":
                 connected()
 
@@ -49,6 +50,7 @@ class Http(Readable):
 
 
 def _boot_of(reply: httpx.Response, guest: str) -> str:
+    """Return the boot id in `reply`. Raise RefusedError unless it is the page of `guest`."""
     who = reply.headers.get("X-Guest", "nobody")
     if reply.status_code != 200 or who != guest:
         raise RefusedError(f"answer {reply.status_code} of {who}")

@@ -128,6 +128,7 @@ class Mail(GuestService):
 
     @cached_property
     def _smtp(self) -> smtplib.SMTP:
+        """The SMTP session, which is opened at the first use."""
         session = smtplib.SMTP(local_hostname="client.quorate.test", timeout=self.timeout_s)
         self.cleanup.callback(session.close)
         session.connect(self.address, smtplib.SMTP_PORT)
@@ -135,6 +136,7 @@ class Mail(GuestService):
 
     @cached_property
     def _imap(self) -> imaplib.IMAP4:
+        """The IMAP session, which logs in at the first use."""
         session = imaplib.IMAP4(self.address, timeout=self.timeout_s)
         self.cleanup.callback(session.shutdown)
         session.login(ADDRESS, PASSWORD)
@@ -156,10 +158,12 @@ class Mail(GuestService):
         return [text for text in self._texts() if text]
 
     def _select(self, mailbox: str) -> None:
+        """Open `mailbox` over IMAP, read-only."""
         expect(self._imap.select(mailbox, readonly=True)[0], "OK")
         self._selected = mailbox
 
     def _texts(self) -> list[str]:
+        """Return the text of each message in the open mailbox."""
         status, parts = self._imap.uid("FETCH", "1:*", "(BODY.PEEK[TEXT])")
         expect(status, "OK")
         texts = (part[1] for part in parts if isinstance(part, tuple))

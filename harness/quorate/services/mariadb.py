@@ -49,6 +49,7 @@ class Mariadb(Database):
     protocol, port = "mysql", mysql_probe.PORT
 
     def _connect(self, password: str) -> Cursor:
+        """Log in to MariaDB or MySQL with `password`, and return a cursor with autocommit."""
         connection = pymysql.connect(
             host=self.address,
             port=self.port,
@@ -64,6 +65,7 @@ class Mariadb(Database):
         return connection.cursor()
 
     def _problem(self, error: Exception) -> str:
+        """Return `LOGIN_REFUSED`, the server's number for `error`, or the name of its class."""
         code = next(iter(error.args), None) if isinstance(error, pymysql.MySQLError) else None
         if code in DENIED:
             return LOGIN_REFUSED

@@ -57,16 +57,19 @@ async def problem(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) ->
     try:
         number, packet = await _receive(reader)
         if packet[0] == ERROR:
-            return "" if _code(packet) == NO_ACCOUNT else _error(packet)
+            return "" if _error_code(packet) == NO_ACCOUNT else _error_text(packet)
         if packet[0] != PROTOCOL:
             return WRONG
         packet = await _log_in(reader, writer, number, _offers_tls(packet))
     except IndexError:  # an empty packet
         return WRONG
-    return _error(packet) if packet[0] == ERROR and _code(packet) in OUT_OF_SERVICE else ""
+    return (
+        _error_text(packet) if packet[0] == ERROR and _error_code(packet) in OUT_OF_SERVICE else ""
+    )
 
 
 def _offers_tls(greeting: bytes) -> bool:
+    """Return whether the server's `greeting` has the capability for TLS."""
     after_version = greeting.partition(b"\0")[2]
     return bool(int.from_bytes(after_version[13:15], "little") & TLS)
 
@@ -88,25 +91,32 @@ async def _log_in(
         if packet[0] in (OK, ERROR):
             break
         method = packet[1:].partition(b"\0")[0] if packet[0] == OTHER_METHOD else b""
-        login.renamed += method == ALWAYS_COUNTS
+        if method == ALWAYS_COUNTS:
+            login.renamed += 1
         answer = WRONG_ANSWERS.get(method, b"")
-    login.wants_tls |= packet[0] == ERROR and _code(packet) == NEEDS_TLS
+    login.wants_tls |= packet[0] == ERROR and _error_code(packet) == NEEDS_TLS
     return packet
 
 
 def _send(writer: asyncio.StreamWriter, number: int, packet: bytes) -> None:
+    """Write `packet` with its length and its sequence `number`."""
     writer.write(len(packet).to_bytes(3, "little") + bytes([number % 256]) + packet)
 
 
 async def _receive(reader: asyncio.StreamReader) -> tuple[int, bytes]:
+    """Read one packet, and return its sequence number and its content."""
     head = await reader.readexactly(4)
     return head[3], await reader.readexactly(int.from_bytes(head[:3], "little"))
 
 
-def _code(packet: bytes) -> int:
+def _error_code(packet: bytes) -> int:
+    """Return the number in the error `packet`."""
     return int.from_bytes(packet[1:3], "little")
 
 
-def _error(packet: bytes) -> str:
-    said = packet[9:] if packet[3:4] == b"#" else packet[3:]
-    return f"error {_code(packet)}: {' '.join(said[:200].decode(errors='replace').split())}"
+def _error_text(packet: bytes) -> str:
+    """Return the error `packet` in words, as "error 1040: Too many connections"."""
+    message = packet[9:] if packet[3:4] == b"#" else packet[3:]
+    return (
+        f"error {_error_code(packet)}: {' '.join(message[:200].decode(errors='replace').split())}"
+    )

@@ -60,6 +60,7 @@ class Postgresql(Database):
     protocol, port = "postgresql", 5432
 
     def _connect(self, password: str) -> Cursor:
+        """Log in to PostgreSQL with `password`, and return a cursor with autocommit."""
         seconds = math.ceil(self.timeout_s)
         connection = psycopg.Connection[tuple[str]].connect(
             # Stated in full, so that no PG… variable of the user leads to another server.
@@ -82,4 +83,5 @@ class Postgresql(Database):
         return connection.cursor()
 
     def _problem(self, error: Exception) -> str:
+        """Return `LOGIN_REFUSED`, or else the name of the class of `error`."""
         return LOGIN_REFUSED if DENIED.search(str(error)) else type(error).__name__

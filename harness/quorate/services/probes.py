@@ -41,17 +41,20 @@ class Probes(Readable):
         self._http = httpx.AsyncClient(
             timeout=None, trust_env=False, verify=verifies and _trusted()
         )
-        self._clients = {name: _client(one) for name, one in services.items()}
+        self._clients = {name: _client_for_probe(service) for name, service in services.items()}
         self._reads: dict[ServiceClient, asyncio.Task[str]] = {}
 
     @classmethod
     def of(cls, vm: GuestPlan) -> Probes:
-        """Return that of the user's own VM. Its certificate has a name, and a lab has no DNS."""
+        """Return the probes for the user's own `vm`. Its certificate is not verified.
+
+        That has a name, and a lab has no DNS.
+        """
         mysql_probe.login_at(str(vm.address)).wants_tls = False
         return cls({vm.name: Probed.of(vm)}, verifies=False)
 
     async def read(self, guest: Guest, connected: Callable[[], None]) -> str:
-        """See `Readable.read`."""
+        """Probe the service of `guest`. Raise RefusedError if it does not serve."""
         del connected
         address_of(guest)
         if problem := await self._problem(guest.name):
@@ -59,13 +62,14 @@ class Probes(Readable):
         return ""
 
     async def aclose(self) -> None:
-        """See `Readable.aclose`."""
+        """Close all connections, when the open reads have ended."""
         await self._http.aclose()
         for client, read in self._reads.items():
             await read
             client.close()
 
     async def _problem(self, name: str) -> str:
+        """Probe the service `name` with a timeout, and return what is wrong, or ""."""
         try:
             async with deadlines.timeout(PATIENCE):
                 return await self._ask(name)
@@ -74,11 +78,13 @@ class Probes(Readable):
             return UNTRUSTED if "CERTIFICATE_VERIFY" in str(error) else type(error).__name__
 
     async def _ask(self, name: str) -> str:
-        """Return what is wrong, or ""."""
+        """Probe the service `name` in the way that its URL says; return what is wrong, or ""."""
         service = self._services[name]
         if client := self._clients[name]:  # it takes one request at a time
             if client not in self._reads or self._reads[client].done():
-                self._reads[client] = asyncio.create_task(asyncio.to_thread(_read, client))
+                self._reads[client] = asyncio.create_task(
+                    asyncio.to_thread(_problem_of_read, client)
+                )
             return await asyncio.shield(self._reads[client])
         if service.url.scheme == "ping":
             return await _ping(service.host)
@@ -90,16 +96,24 @@ class Probes(Readable):
 
 
 def mistakes(services: Mapping[str, Probed], key: str = "services") -> Iterator[str]:
-    """Yield each unknown service. Ask only when each conftest.py has added its own."""
+    """Yield each mistake in the inventory's `services`, such as an unknown kind.
+
+    Ask only when each conftest.py has added its own.
+    """
     for name, service in services.items():
         kind = service.url.scheme
         try:
-            clients = [*filter(None, [_client(service)]), *clients_of(service.guest(service.write))]
+            clients = [
+                *filter(None, [_client_for_probe(service)]),
+                *clients_of(service.guest(service.write)),
+            ]
         except InputError as error:
             yield f"{key}.{name}: {str(error).partition(': ')[2]}"
         else:
             yield from _wrong_password(service, clients, f"{key}.{name}")
-        if not (kind in PLAIN or service.url.port) and kind in (one.kind for one in SERVICES):
+        if not (kind in PLAIN or service.url.port) and kind in (
+            built_in.kind for built_in in SERVICES
+        ):
             yield f"{key}.{name}.probe: {kind} is only written to; write tcp://HOST:PORT"
         if "http" in service.write:
             yield f"{key}.{name}.write: http is only read; leave it out"
@@ -108,6 +122,7 @@ def mistakes(services: Mapping[str, Probed], key: str = "services") -> Iterator[
 
 
 def _wrong_password(service: Probed, clients: list[ServiceClient], key: str) -> Iterator[str]:
+    """Yield a mistake if the password of `service` cannot be read, or no client needs it."""
     if any(issubclass(client.service, Database) for client in clients):
         try:
             password_from(service.password_file)
@@ -120,10 +135,12 @@ def _wrong_password(service: Probed, clients: list[ServiceClient], key: str) -> 
 
 def silent(services: Mapping[str, Probed]) -> list[str]:
     """Probe each service once, and return a sentence for each one that does not answer."""
-    found = ((name, services[name], why) for name, why in problems(services).items())
-    return [
-        f"{name} does not answer at {at.host} ({_with_hint(at, why)})" for name, at, why in found
-    ]
+    sentences = []
+    for name, problem in problems(services).items():
+        service = services[name]
+        reason = _with_hint(service, problem)
+        sentences.append(f"{name} does not answer at {service.host} ({reason})")
+    return sentences
 
 
 def _with_hint(service: Probed, problem: str) -> str:
@@ -150,14 +167,15 @@ def problem_of(vm: GuestPlan) -> str:
 
 
 async def _problems(probes: Probes, guests: Iterable[Guest]) -> dict[str, str]:
-    found = {}
+    """Probe each of `guests` once, and return what is wrong by the guest's name."""
+    by_guest = {}
     async with aclosing(probes):
         for guest in guests:
             try:
                 await probes.read(guest, lambda: None)
             except RefusedError as error:
-                found[guest.name] = str(error)
-    return found
+                by_guest[guest.name] = str(error)
+    return by_guest
 
 
 def wait_until_answered(services: Mapping[str, Probed], restart_s: int) -> None:
@@ -176,13 +194,15 @@ def warnings(services: Mapping[str, Probed]) -> Iterator[str]:
             yield f"services.{name}.probe: {why}; write another port, or ping://{service.host}"
 
 
-def _client(service: Probed) -> ServiceClient | None:
+def _client_for_probe(service: Probed) -> ServiceClient | None:
+    """Return the client that reads `service` if its probe names a packaged one, or None."""
     # Without a port, `mysql` is a service with its login.
     kinds = () if service.url.scheme in PLAIN or service.url.port else (service.url.scheme,)
     return next(iter(clients_of(service.guest(kinds))), None)
 
 
-def _read(client: ServiceClient) -> str:
+def _problem_of_read(client: ServiceClient) -> str:
+    """Read once with `client`, and return what is wrong, or ""."""
     try:
         client.read()
     except RefusedError as error:
@@ -191,7 +211,7 @@ def _read(client: ServiceClient) -> str:
 
 
 async def _ping(host: str) -> str:
-    """The program needs no root, unlike a raw socket."""
+    """Ping `host` once with ping(8), which needs no root; return the problem, or ""."""
     quiet = subprocess.DEVNULL
     ping = await asyncio.create_subprocess_exec("ping", "-nc1", host, stdout=quiet, stderr=quiet)
     try:

@@ -46,6 +46,7 @@ class Store(Service, ABC):
 
     @property
     def _address(self) -> str:
+        """The guest's address, checked anew for each use."""
         return address_of(self.guest)
 
     @abstractmethod

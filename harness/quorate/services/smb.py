@@ -58,6 +58,7 @@ class Smb(GuestService):
         connections: dict[str, Any] = {}
 
         def disconnect() -> None:
+            """Drop this client's connections, without closing its files on the server."""
             for connection in connections.values():
                 connection.disconnect(close=False)
 
@@ -72,10 +73,12 @@ class Smb(GuestService):
 
     @cached_property
     def _greeting(self) -> RawIOBase:
+        """The open file that `read` reads."""
         return self._open("greeting", "rb")
 
     @cached_property
     def _ledger(self) -> RawIOBase:
+        """The open file of this connection that `write` appends to."""
         return self._open(f"ledger/{time.time_ns()}", "xb")
 
     def read(self) -> None:
@@ -120,9 +123,11 @@ class Smb(GuestService):
         return f"a file that was open {handle}; {', '.join(fates)}"
 
     def _path(self, name: str) -> str:
+        """Return the UNC path of the file `name` in the share."""
         return f"//{self.address}/files/{name}"
 
     def _open(self, name: str, mode: str) -> RawIOBase:
+        """Open the file `name` of the share in `mode`, without a buffer."""
         file = smbclient.open_file(
             self._path(name), mode, buffering=0, share_access="rw", **self._login
         )
@@ -131,5 +136,6 @@ class Smb(GuestService):
         return cast(RawIOBase, file)
 
     def _lines(self, name: str) -> list[str]:
+        """Return the lines of the file `name` of the share."""
         with self._open(name, "rb") as file:
             return file.readall().decode(errors="replace").splitlines()
