@@ -2,7 +2,7 @@
 
 from quorate import KilledProcess, Stress
 from quorate.faults.fault import NodeFault
-from quorate.faults.inject import _injecting
+from quorate.faults.inject import _injection_event
 from quorate.faults.process import refused_promotion
 from quorate.record.effects import effects_of
 
@@ -17,7 +17,7 @@ class PulledPlug(NodeFault):
 
 
 def power_under(fault):
-    return effects_of(record(), _injecting(fault, "fault", PLAN)).power
+    return effects_of(record(), _injection_event(fault, "fault", PLAN)).power
 
 
 def test_an_own_fault_may_cut_the_power():
