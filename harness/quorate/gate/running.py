@@ -13,8 +13,7 @@ from quorate.gate.results import Results, Side
 from quorate.gate.reuse import Reuse
 from quorate.gate.wanted import Purpose, WantedRun, next_batch
 from quorate.judge.judgement import Verdict
-from quorate.runs import pytest_process
-from quorate.runs.pytest_process import ORDINARY, Ended
+from quorate.runs.pytest_process import ORDINARY, Child, Ended
 from quorate.runs.request import RunRequest
 from quorate.runs.result_store import StoredResult, keyed_results
 from quorate.runs.run_folder import make_run
@@ -38,7 +37,7 @@ class Batch:
     runs: Sequence[WantedRun]
     folder: Path
     workers: int
-    child: pytest_process.Child
+    child: Child
 
 
 @dataclass
@@ -174,7 +173,7 @@ class Running:
         )
         options = [*self.labs.options(workers), *self._ending_options(runs, later)]
         arguments = [*self.gating.arguments(side), *options, *request.written_into(folder)]
-        child = pytest_process.Child("pytest", arguments)
+        child = Child("pytest", arguments)
         self._batches[side] = Batch(side, runs, folder, workers, child)
 
     def _ending_options(self, runs: Sequence[WantedRun], later: Sequence[WantedRun]) -> list[str]:

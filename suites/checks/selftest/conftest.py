@@ -152,6 +152,7 @@ def no_lab(monkeypatch):
         raise AssertionError("a self-test uses a real lab")
 
     replace_lab(monkeypatch, refuse)
+    monkeypatch.setattr("quorate.gate.running.Child", refuse)
 
 
 @pytest.fixture(autouse=True)

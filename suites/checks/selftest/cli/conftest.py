@@ -23,4 +23,5 @@ def collected(pytester, quorate, monkeypatch):
     monkeypatch.setattr(os, "execv", lambda _, words: collect(words[3:]))
     for module in (exploration, pytest_process, running):
         monkeypatch.setattr(module, "run_module", lambda _, words, **__: collect(words))
+    monkeypatch.setattr("quorate.gate.running.Child", lambda _, words: collect(words))
     return lambda *words: (ids, quorate(*words))

@@ -7,7 +7,6 @@ from quorate.gate.gating import Gating
 from quorate.host.capacity import Resources
 from quorate.night import running
 from quorate.pytest_plugin import result_keys
-from quorate.runs import pytest_process
 
 from suites.checks.selftest.gate.stand_in import StandIn
 
@@ -20,7 +19,7 @@ def stand_in(pytester, quorate, monkeypatch):
     monkeypatch.setenv("QUORATE_ACCEL", "tcg")
     lab = StandIn()
     monkeypatch.setattr(running, "run_module", lab)
-    monkeypatch.setattr(pytest_process, "Child", lab.child)
+    monkeypatch.setattr("quorate.gate.running.Child", lab.child)
     monkeypatch.setattr(labs, "resources_of_this_machine", lambda: Resources(2, 16384))
     monkeypatch.setattr(result_keys, "packages_digest", lambda *_: lab.packages)
     collect = Gating.pytest_configure

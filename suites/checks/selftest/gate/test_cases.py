@@ -9,7 +9,6 @@ from typing import NamedTuple
 
 import pytest
 from quorate.judge.judgement import Verdict
-from quorate.runs import pytest_process
 from quorate.runs.night import night_of
 
 from suites.checks.selftest.gate.company import company
@@ -201,7 +200,7 @@ def test_the_gate_reads_its_own_run(quorate, stand_in, monkeypatch):
         store(dict.fromkeys(stand_in.runs[-1][1], PASSED))
         return Ended(status)
 
-    monkeypatch.setattr(pytest_process, "Child", beside_another)
+    monkeypatch.setattr("quorate.gate.running.Child", beside_another)
     stand_in.after = {CUT: [STUCK]}
     assert quorate("gate", "corosync.token_ms=2000").code == 1
 

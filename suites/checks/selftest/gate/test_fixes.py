@@ -13,7 +13,6 @@ from lxml import html
 from quorate.errors import Exit
 from quorate.gate.fix_tests import STEPS
 from quorate.gate.gating import Gating
-from quorate.runs import pytest_process
 from quorate.site.fixes import folder
 from quorate.site.rules.catalogue import RULES
 
@@ -189,7 +188,7 @@ def test_pytest_finds_the_test_of_the_steps_and_their_folder_has_each_kind_of_ed
             subprocess.run([f"{fixes}/fixes/quorate-edit", "-h"], check=True, capture_output=True)
         return stand_in.child(module, words, **options)
 
-    monkeypatch.setattr(pytest_process, "Child", with_steps)
+    monkeypatch.setattr("quorate.gate.running.Child", with_steps)
     gate()
     test, *fixes = seen
     edits = [edit for fix in fixes for edit in fix.edits]

@@ -14,7 +14,6 @@ from quorate.gate.results import Side
 from quorate.host.capacity import Resources
 from quorate.judge.judgement import Judgement, Verdict
 from quorate.record.finding import Doubt
-from quorate.runs import pytest_process
 from quorate.runs.result_file import result_files
 from quorate.runs.result_store import keyed_results
 from quorate.runs.results import skipped, verdicts
@@ -258,7 +257,7 @@ def test_an_interrupted_gate_has_a_page_and_names_the_way_on(gate, stand_in):
 
 
 def test_a_dead_lab_leaves_no_answer_and_a_page(gate, stand_in, monkeypatch):
-    monkeypatch.setattr(pytest_process, "Child", lambda *_: Ended(Exit.LAB))
+    monkeypatch.setattr("quorate.gate.running.Child", lambda *_: Ended(Exit.LAB))
     done = gate()
     assert (done.code, stored()["status"], stand_in.runs) == (Exit.LAB, Exit.INVALID, [])
     assert "The lab or this machine failed" in Path("reports/latest/comparison.html").read_text()
@@ -299,7 +298,7 @@ def test_real_runs_of_pytest_store_what_the_gate_looks_for(gate, stand_in, monke
         return Ended(pytester.inline_run(*words, "--assert=plain").ret)
 
     processes = []
-    monkeypatch.setattr(pytest_process, "Child", real_pytest)
+    monkeypatch.setattr("quorate.gate.running.Child", real_pytest)
     monkeypatch.setattr(
         "quorate.pytest_plugin.result_files.packages_digest", lambda *_: stand_in.packages
     )
