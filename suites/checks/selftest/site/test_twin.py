@@ -200,7 +200,7 @@ def test_vms_share_a_volume(twin, lab, edits, source, cache, made_once):
 
     disk = etree.fromstring(lab.shell.files["west", "/etc/guests/mail.xml.new"]).find(".//disk")
     assert (disk.find("source").attrib, disk.find("driver").get("cache")) == (source, cache)
-    script = "\n".join(layers.layers(plan, plan.volumes["mail"]))
+    script = "\n".join(layers.layer_commands(plan, plan.volumes["mail"]))
     assert [script.count(word) for word in (made_once, *source.values(), "qemu-img")] == [1, 1, 2]
 
 

@@ -55,7 +55,7 @@ def twin(tmp_path):
 def test_vms_share_one_real_file_system(twin, below, device, fstype, storage):
     plan, site = twin(MOUNT.format(device, fstype), DLM, below, VMS)
     [volume] = plan.volumes.values()
-    script = "\n".join(layers.layers(plan, volume))
+    script = "\n".join(layers.layer_commands(plan, volume))
 
     assert plan.storage == storage
     assert "linux-image-amd64" in plan.packages_of(plan.data_nodes[0])
