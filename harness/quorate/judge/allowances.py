@@ -86,7 +86,7 @@ EMULATED_IN_FORMAT_8_S = {
 def with_restart(record: Record, objective: OutageObjective) -> OutageObjective:
     """Return an objective with its `restart_s`, which earlier formats added to a limit unnamed."""
     most_s, fault = slower_s(record, objective.guest), objective.name.removesuffix(".hit")
-    if objective.restart_s is None and fault in MOVED and not record.offers(POWER_LOG.name):
+    if objective.restart_s is None and fault in MOVED and not record.has_observers(POWER_LOG.name):
         key = f"{objective.name}.{objective.service}.longest_s"  # of an inventory
         if objective.longest_s == limit_at(limits_of(record.topology.timers, RESTART_S), key):
             return objective.model_copy(update={"restart_s": RESTART_S})

@@ -59,9 +59,9 @@ def _unlimited_resyncs(record: Record) -> Iterator[Finding]:
 def _unobserved_parts(record: Record) -> Iterator[str]:
     """Yield in words what the observers of the record's target cannot show."""
     for invariant in invariants_of(record):
-        if not (record.offers(*invariant.needs) and is_judged(record, invariant.number)):
+        if not (record.has_observers(*invariant.needs) and is_judged(record, invariant.number)):
             yield f"that {invariant.sentence} ({invariant.number})"
-    yield from (what for observer, what in SHOWS.items() if not record.offers(observer))
+    yield from (what for observer, what in SHOWS.items() if not record.has_observers(observer))
     if storage := record.topology.unseen_storage:
         yield f"the roles and states of {storage} during the fault"
     for name, guest in record.topology.guests.items():
@@ -87,9 +87,9 @@ def is_measurable(record: Record, objective: Timed | LossObjective) -> bool:
             return True
         case PhaseObjective():
             exists = objective.ends_with != "promoted" or guest in exclusive(topology)
-            return exists and agents_see(record, guest) and record.offers(JOURNALS.name)
+            return exists and agents_see(record, guest) and record.has_observers(JOURNALS.name)
         case RedundancyObjective():
-            return guest in replicated(topology) and record.offers(AGENT)
+            return guest in replicated(topology) and record.has_observers(AGENT)
     return _takes_writes(record, guest)
 
 
@@ -103,7 +103,7 @@ def states_of_invariants(record: Record, findings: Sequence[Finding]) -> dict[st
     offered: dict[str, list[bool]] = {invariant.number: [] for invariant in CATALOGUE}
     for invariant in invariants_of(record):
         offered[invariant.number].extend(coverage(record, invariant))
-    offered["I9"].append(record.offers(JOURNALS.name, CONSOLES.name))
+    offered["I9"].append(record.has_observers(JOURNALS.name, CONSOLES.name))
     for vm in (guest for guest in record.topology.guests.values() if guest.image):
         offered["I9"].append(False)
         offered["I7"].append(vm.name not in unexplained_copies(record))

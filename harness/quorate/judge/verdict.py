@@ -60,7 +60,7 @@ def judge(record: Record, risks: Sequence[Risk] = ()) -> Judgement:
     verdict = min([least, *(breach.verdict for breach in breaches)], key=WORST.index)
     stores = record.opened.stores
     # An inventory has one probe for each service, which may be neither TCP nor ping.
-    guests = pinged(record) if record.offers(ECHOES.name) else ()
+    guests = pinged(record) if record.has_observers(ECHOES.name) else ()
     return Judgement(
         format=FORMAT,
         verdict=verdict,

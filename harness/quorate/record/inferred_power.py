@@ -17,7 +17,7 @@ def with_power(record: Record) -> Record:
 
     They prove no fencing, but explain a silence.
     """
-    if record.offers(POWER_LOG.name):
+    if record.has_observers(POWER_LOG.name):
         return record
     changes = (change for node in record.opened.nodes for change in _inferred_changes(record, node))
     return Record([*record.events, *changes])

@@ -86,7 +86,7 @@ class Record:
         """The topology of the tested cluster: its nodes, votes, fencing and guests."""
         return self.opened.topology or earlier_topology(self.opened)
 
-    def offers(self, *observers: str) -> bool:
+    def has_observers(self, *observers: str) -> bool:
         """Return whether the target could offer all `observers`."""
         return not any(name in self.opened.unoffered for name in observers)
 

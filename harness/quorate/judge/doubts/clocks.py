@@ -38,7 +38,7 @@ def unsure_clocks(record: Record) -> Iterator[Doubt]:
     """Yield each clock that was stepped, not measured, or measured badly or too early."""
     yield from stepped_clocks(record)
     read = {life_of(reading) for reading in record.of(ClockReading)}
-    everywhere = record.offers(JOURNALS.name)  # only their reader measures each clock
+    everywhere = record.has_observers(JOURNALS.name)  # only their reader measures each clock
     for life in sorted(boots(record) - read) if everywhere else ():
         yield _blinding_its_clock(unseen.clock(life.node, boot=life.boot))
     for life in sorted(read):

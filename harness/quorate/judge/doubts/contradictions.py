@@ -82,7 +82,7 @@ def _checks_of_offered_witnesses(
     record: Record, checks: dict[str, Check]
 ) -> list[tuple[str, Check]]:
     """Return those of `checks` whose witness the record's target offers."""
-    return [(witness, check) for witness, check in checks.items() if record.offers(witness)]
+    return [(witness, check) for witness, check in checks.items() if record.has_observers(witness)]
 
 
 def _missed_by_power_log(record: Record, node: str) -> Missed:
@@ -154,7 +154,9 @@ def _missed_by_stream(
     kind: type[DomainChange | ReplicaChange], record: Record, node: str
 ) -> Missed:
     """Yield each takeover by `node`, if its stream of events of that `kind` is empty."""
-    is_silent = record.offers(AGENT) and not any(event.node == node for event in record.of(kind))
+    is_silent = record.has_observers(AGENT) and not any(
+        event.node == node for event in record.of(kind)
+    )
     if is_silent and _was_spared(record, node):
         vms = record.topology.by_domain.values()
         guests = vms if kind is DomainChange else exclusive(record.topology)

@@ -23,7 +23,7 @@ def holes(record: Record) -> Iterator[Doubt]:
     """Yield every gap that is too long and every rate that is too low."""
     limits = record.opened.observers
     for scope in OBSERVERS:
-        if scope.name not in limits and record.offers(scope.name):
+        if scope.name not in limits and record.has_observers(scope.name):
             yield unseen.absent(scope.name).blinding(scope.name)
     for scope in (scope for scope in OBSERVERS if scope.name in limits):
         for part in scope.parts(record):

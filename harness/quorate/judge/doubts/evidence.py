@@ -64,7 +64,7 @@ def outages_before_fault(record: Record) -> Iterator[Doubt]:
 
     This machine or its network can be their cause as well as the cluster.
     """
-    if record.offers(HOST_LOAD.name) or not record.faults:
+    if record.has_observers(HOST_LOAD.name) or not record.faults:
         return
     services = [(subject, reads(record, subject)) for subject in read_subjects(record)]
     for subject, outages in services + [(s, writes(record, s)) for s in record.opened.stores]:
@@ -143,14 +143,14 @@ def final_state(record: Record) -> Iterator[Doubt]:
     if not (recovered := record.of(Recovered)):
         return
     nodes = set(record.opened.nodes)
-    for moment in ("beginning", "end") if record.offers(FINAL_STATE.name) else ():
+    for moment in ("beginning", "end") if record.has_observers(FINAL_STATE.name) else ():
         configurations = (event for event in record.of(Configuration) if event.moment == moment)
         configured = {event.node for event in configurations if event.elements and event.files}
         searched = {event.node for event in record.of(Traces) if event.moment == moment}
         yield from _doubts_about_unseen(f"the configuration at the {moment}", nodes - configured)
         yield from _doubts_about_unseen(f"the leftovers at the {moment}", nodes - searched)
     compared = {guest for event in record.of(CopiesCompared) for guest in event.differ}
-    if record.offers(FINAL_STATE.name, COPIES):
+    if record.has_observers(FINAL_STATE.name, COPIES):
         yield from _doubts_about_unseen(
             "both copies of the disk", {*replicated(record.topology)} - compared
         )
@@ -170,7 +170,7 @@ def final_state(record: Record) -> Iterator[Doubt]:
 
 def restarts_unseen(record: Record) -> Iterator[Doubt]:
     """Yield each service whose `restart_s` could excuse an outage, if no journal was offered."""
-    for finding in () if record.offers(JOURNALS.name) else missed(record):
+    for finding in () if record.has_observers(JOURNALS.name) else missed(record):
         if is_within_restart(record, finding):
             period = finding.from_s, finding.until_s
             yield unseen.restart(finding.subject, period).blinding(JOURNALS.name)

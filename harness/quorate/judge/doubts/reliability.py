@@ -20,10 +20,10 @@ from quorate.storage.catalogue import replicated, storage_of
 def unreliable(record: Record) -> Iterator[Doubt]:
     """Yield every reason not to rely on an observer."""
     yield from unreliable_agents(record)
-    if record.offers(JOURNALS.name):
+    if record.has_observers(JOURNALS.name):
         yield from incomplete_journals(record)
     yield from unsure_clocks(record)
-    if record.offers(POWER_LOG.name):
+    if record.has_observers(POWER_LOG.name):
         yield from _contradictions_about_power(record)
     yield from _silent_witnesses(record)
     yield from (blind(event) for event in record.of(Blind) if event.observer == CONSOLES.name)
@@ -51,12 +51,12 @@ def _unaware_of_return(record: Record, victim: str, back_s: float) -> Iterator[D
     joined = {line.node for line in memberships(record) if line.at_s > back_s}
     connected = {event.node for event in record.of(ReplicaChange) if event.at_s > back_s}
     silent = [(JOURNALS.name, node) for node in sorted(nodes - joined - {victim})]
-    if victim in data and replicated(record.topology) and record.offers(AGENT):
+    if victim in data and replicated(record.topology) and record.has_observers(AGENT):
         silent += [
             (storage_of(record.topology).name, node) for node in sorted(data - connected - {victim})
         ]
     for observer, node in silent:
-        if record.offers(observer):
+        if record.has_observers(observer):
             doubt = unseen.came_back(node, (back_s, None), observer=observer, victim=victim)
             yield doubt.blinding(f"{observer} {node}")
 

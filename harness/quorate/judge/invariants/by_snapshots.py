@@ -40,7 +40,7 @@ def unfenced_takeover(record: Record) -> Iterator[Finding]:
     """I3: a guest runs elsewhere after a power cut, and no journal or history has a fencing."""
     cuts = [fault for fault in record.faults if effects_of(record, fault).power == "cut"]
     for guest in record.opened.guests:
-        if agents_see(record, guest) and record.offers(JOURNALS.name):
+        if agents_see(record, guest) and record.has_observers(JOURNALS.name):
             continue
         for old, new in pairwise(processes(record, guest)):
             ran = Stretch(old.started_s, old.ended_s or new.started_s)
@@ -63,7 +63,7 @@ def member_lost(record: Record) -> Iterator[Finding]:
     """I13: Pacemaker shows a node offline that had its power, and that no fault hit."""
     hit = {node for f in record.faults for node in (*f.victims, *effects_of(record, f).leave)}
     seen = views(record)
-    if record.offers(JOURNALS.name):  # then only what they cannot explain counts
+    if record.has_observers(JOURNALS.name):  # then only what they cannot explain counts
         dcs = {event.view.dc for event in seen}  # a new DC lists the others as offline at first
         seen = seen if len(dcs) == 1 and dcs.isdisjoint(hit) else []
         lines = (line for line in record.of(JournalLine) if line.at_s >= record.settled_s)

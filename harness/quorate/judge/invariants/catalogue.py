@@ -213,12 +213,14 @@ def is_judged(record: Record, number: str) -> bool:
 
 def checked_invariants(record: Record) -> list[Invariant]:
     """Return the invariants that apply, and whose observers the record's target could offer."""
-    return [invariant for invariant in invariants_of(record) if record.offers(*invariant.needs)]
+    return [
+        invariant for invariant in invariants_of(record) if record.has_observers(*invariant.needs)
+    ]
 
 
 def coverage(record: Record, invariant: Invariant) -> list[bool]:
     """Return whether `invariant` is tested: for each guest if it follows them, else as a whole."""
-    offered = record.offers(*invariant.needs)
+    offered = record.has_observers(*invariant.needs)
     guests = record.opened.guests if invariant.follows_guests else ()
     return [offered and agents_see(record, guest) for guest in guests] or [offered]
 
@@ -230,7 +232,7 @@ def violations(record: Record) -> list[Finding]:
     for invariant in invariants_of(record):
         if not is_judged(record, invariant.number):
             continue
-        if record.offers(*invariant.needs):
+        if record.has_observers(*invariant.needs):
             checks.append(invariant.check)
         if invariant.otherwise and not all(coverage(record, invariant)):
             checks.append(invariant.otherwise)

@@ -102,7 +102,7 @@ def _errors_of_libvirt(record: Record) -> Iterator[ErrorLine]:
 def _errors_of_storage(record: Record) -> Iterator[ErrorLine]:
     """Yield the split brains among the storage's events, if the record has no journals."""
     storage = storage_of(record.topology)
-    for change in () if record.offers(JOURNALS.name) else record.of(ReplicaChange):
+    for change in () if record.has_observers(JOURNALS.name) else record.of(ReplicaChange):
         if storage.alarm_of(change) is Alarm.SPLIT_BRAIN:
             text = f"{change.guest}: split brain"
             words = storage.name, text, f"{storage.name}: {text}"

@@ -256,7 +256,7 @@ def _unintended_attempt(record: Record, node: str) -> Iterator[Finding]:
 
 def _power_loss_without_reason(record: Record, node: str) -> Iterator[Finding]:
     """Yield a loss of power for which the journals give no reason. They are read at the end."""
-    if not (record.of(JournalRead) and record.offers(POWER_LOG.name)):
+    if not (record.of(JournalRead) and record.has_observers(POWER_LOG.name)):
         return
     journals = tuple(f"journals {member}" for member in record.opened.nodes)
     losses, since_s = losses_of_power(record, node), record.opened.at_s

@@ -75,7 +75,9 @@ def at_guest_start(record: Record, line: ErrorLine) -> bool:
 def at_guest_stop(record: Record, line: ErrorLine) -> bool:
     """Return whether `line` came within 5 s after libvirt reported a guest's stop on its node."""
     latest_s = line.at_s + line.uncertainty_s
-    if not record.offers(AGENT):  # nobody hears libvirt, but Pacemaker reports the stop afterwards
+    if not record.has_observers(
+        AGENT
+    ):  # nobody hears libvirt, but Pacemaker reports the stop afterwards
         done_s = (stop.at_s for stop, _, done in stops(record, line.machine) if done)
         return any(0 <= at_s - line.at_s <= AFTER_STOP_S for at_s in done_s)
     return any(

@@ -161,7 +161,7 @@ def _quorum_changes_of(record: Record, life: Life) -> list[tuple[float, bool]]:
             record.topology.is_majority(members) or _outvotes(record, line, life)
         ):
             changes.append((line.at_s, life.node in members))
-    for event in () if record.offers(JOURNALS.name) else views(record):
+    for event in () if record.has_observers(JOURNALS.name) else views(record):
         online = [node for node, member in event.view.members.items() if member.online]
         if event.view.quorate and not record.topology.quorum.two_node:
             changes.append((event.at_s, life.node in online))

@@ -35,7 +35,7 @@ def agents_see(record: Record, guest: str) -> bool:
     """Return whether the agents tell where a guest runs. Its signs may have been a wrong guess."""
     known = record.topology.guests.get(guest)
     if known is None or known.kind == "vm":
-        return record.offers(AGENT)
+        return record.has_observers(AGENT)
     return any(guest in sample.guests for sample in record.of(NodeSample))
 
 
