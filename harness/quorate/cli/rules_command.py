@@ -12,7 +12,7 @@ from quorate.cli.options import app
 from quorate.cli.output import write
 from quorate.errors import InputError
 from quorate.paths import PACKAGE
-from quorate.report.site_check import explained
+from quorate.report.site_check import rule_lines
 from quorate.site.rules.catalogue import RULES, SEVERITIES, rule_named
 lazy from quorate.judge.invariants.catalogue import CATALOGUE, unknown_numbers
 
@@ -44,7 +44,7 @@ def _explanation(name: str) -> str:
         return _explain_invariant(invariant[1])
     if name not in RULES and (cause := _explain_known_cause(name)):
         return cause
-    return "\n".join(line[2:] for line in explained(rule_named(name)))
+    return "\n".join(line[2:] for line in rule_lines(rule_named(name)))
 
 
 def _explain_known_cause(name: str) -> str:

@@ -9,7 +9,7 @@ from quorate.site import tools
 from quorate.site.edits.fix import Fix
 from quorate.site.fixes.catalogue import fix_for
 from quorate.site.fixes.words import advice
-from quorate.site.remedy import filled
+from quorate.site.remedy import fill_in_names
 from quorate.site.rules.catalogue import RULES
 from quorate.site.rules.hit import Hit
 from quorate.site.rules.rule import Rule
@@ -57,4 +57,4 @@ def _remedy(site: Site | None, rule: Rule, hit: Hit, hits: list[Hit]) -> str:
     fix = fix_for(site, rule, [hit]) if site else Fix(rule.name)
     if site and fix.edits:
         return advice(site, fix_for(site, rule, hits))
-    return fix.instead or filled(rule.instead, hit.names)
+    return fix.instead or fill_in_names(rule.instead, hit.names)

@@ -85,10 +85,10 @@ def _findings_section(checked: Checked, title: str, severities: Sequence[str]) -
     findings = checked.of(*severities)
     yield from ("", title if findings else f"{title}: {words.nothing(checked)}")
     for finding in findings:
-        yield from explained(finding.rule, finding)
+        yield from rule_lines(finding.rule, finding)
 
 
-def explained(rule: Rule, finding: BrokenRule | None = None) -> Iterator[str]:
+def rule_lines(rule: Rule, finding: BrokenRule | None = None) -> Iterator[str]:
     """Yield the lines that explain `rule`, with the places and remedies of its `finding`."""
     yield from wrapped([f"{rule.severity}: {rule.title} [{rule.name}]"], 2)
     spots = finding.remarks if finding else ()

@@ -15,7 +15,7 @@ class Code(str):
     """Several words of a command that are quoted already."""
 
 
-def filled(remedy: str, names: Names) -> str:
+def fill_in_names(remedy: str, names: Names) -> str:
     """Return `remedy` with `names` filled in, and without the sentences that do not apply.
 
     With `{"NODE": "east"}`, "Fence NODE." becomes "Fence east."
@@ -23,12 +23,12 @@ def filled(remedy: str, names: Names) -> str:
     return " ".join(text for text, _ in _filled_sentences(remedy, names))
 
 
-def particular(remedy: str, names: Names) -> str:
+def sentences_with_names(remedy: str, names: Names) -> str:
     """Return only those sentences of `remedy` into which one of `names` is filled."""
     return " ".join(text for text, has_names in _filled_sentences(remedy, names) if has_names)
 
 
-def without(remedy: str, said: str) -> str:
+def drop_repeated_sentences(remedy: str, said: str) -> str:
     """Return the sentences of `remedy` that the text `said` does not have already."""
     return " ".join(text for text, _ in _filled_sentences(remedy, {}) if text not in said)
 

@@ -72,7 +72,9 @@ class BrokenRule:
         remedies = [self.advice]
         if by_hand := [spot for spot in self.remarks if not spot.fix.edits]:
             whole = by_hand[0].instead
-            differences = (remedy.without(spot.particular, whole) for spot in by_hand[1:])
+            differences = (
+                remedy.drop_repeated_sentences(spot.particular, whole) for spot in by_hand[1:]
+            )
             remedies += [whole, *dict.fromkeys(differences)]
         return list(filter(None, remedies))
 
@@ -269,8 +271,8 @@ def _spot_with_fix(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) ->
     """Return the place of `hit` with its fix. If it follows from `causes`, that is theirs."""
     site, hide = checked.site, checked.secrets.hide
     usual_remedy = _in_its_words(site, rule.instead)
-    instead = remedy.filled(usual_remedy, hit.names)
-    particular = remedy.particular(usual_remedy, hit.names)
+    instead = remedy.fill_in_names(usual_remedy, hit.names)
+    particular = remedy.sentences_with_names(usual_remedy, hit.names)
     fix = fix_for(site, rule, [hit], hide)
     if fix.instead:
         instead = particular = fix.instead

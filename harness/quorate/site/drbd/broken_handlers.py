@@ -26,7 +26,7 @@ class BrokenHandler(NamedTuple):
 
 
 @once
-def every(site: Site) -> list[BrokenHandler]:
+def find_broken(site: Site) -> list[BrokenHandler]:
     """Return each handler of `site` that a node cannot run, once for each node and program."""
     broken = [
         BrokenHandler(place, site.owner_of(source.name), line[0], "cannot be run")
@@ -42,7 +42,7 @@ def every(site: Site) -> list[BrokenHandler]:
 def can_run(site: Site, program: str, node: str) -> bool:
     """Return whether nothing shows that `node` cannot run `program`."""
     return not any(
-        handler.program == program and handler.node in ("", node) for handler in every(site)
+        handler.program == program and handler.node in ("", node) for handler in find_broken(site)
     )
 
 

@@ -16,7 +16,7 @@ def floor_kib(c_min_rate: str) -> int:
     return score(amount[1]) * KIB[amount[2]] if amount else 0
 
 
-def floor_of(site: Site, replica: Resource) -> int:
+def replica_floor_kib(site: Site, replica: Resource) -> int:
     """Return `c-min-rate` of `replica` in KiB a second; DRBD's default if no file has it."""
     drbd = site.drbd_of(replica)
     if not drbd:

@@ -16,7 +16,7 @@ def outside_pacemaker(site: Site, replica: Resource, drbd: Drbd) -> list[str]:
     return [node for node in diskless if has_no_copy or locations.ban(site, replica.id, node)]
 
 
-def every(site: Site) -> set[str]:
+def unmanaged_nodes(site: Site) -> set[str]:
     """Return the diskless nodes on which Pacemaker does not bring up some DRBD resource."""
     return {
         node for replica, drbd in site.managed for node in outside_pacemaker(site, replica, drbd)

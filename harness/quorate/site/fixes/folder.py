@@ -15,7 +15,7 @@ from quorate.errors import InputError, LabError
 from quorate.outputs import files_below, first_foreign_file, list_contents
 from quorate.site.edits.fix import Edit, Fix
 from quorate.site.fixes.steps import Step, source_of
-from quorate.site.read.reports import FIXES, OF_FIXES
+from quorate.site.read.reports import FIXES, WRITTEN_BY_FIXES
 
 PAGE, DATA, DIFF = "steps.md", "steps.json", "changes.diff"
 CONTENTS = "quorate-contents.json"
@@ -69,7 +69,7 @@ def digest_of(folder: Path) -> str:
     digest = hashlib.sha256()
     for file in sorted(folder.rglob("*")):
         name = str(file.relative_to(folder))
-        if file.is_file() and not OF_FIXES.search(name):
+        if file.is_file() and not WRITTEN_BY_FIXES.search(name):
             digest.update(os.fsencode(name) + b"\0")
             with file.open("rb") as stream:
                 hashlib.file_digest(stream, lambda: digest)

@@ -80,7 +80,7 @@ def _has_only_loose_lines(file: Directive) -> bool:
     return bool(file.entries) and not file.all(*TOP) and not has_misspelt_resource
 
 
-def strays(file: Directive) -> Iterator[Remark]:
+def invalid_entries(file: Directive) -> Iterator[Remark]:
     """Yield a remark on each entry of `file` that no version takes, whatever other files say."""
     for entry in file.entries:
         if not (entry.name in TOP or entry.name.startswith(TOP[-1])):

@@ -228,7 +228,7 @@ class Files:
         """
         read = {source.name for source in (*self.sources, *self.states)}
         damaged = {line.partition(": ")[0] for line in self.damaged} - {self.name}
-        strays = reports.strays(read.union(damaged, *self.skipped.values()))
+        strays = reports.stray_files(read.union(damaged, *self.skipped.values()))
         self.sources = [source for source in self.sources if source.name not in strays]
         self.states = [source for source in self.states if source.name not in strays]
         self.typeset = [remark for remark in self.typeset if remark.place.file not in strays]
@@ -305,7 +305,7 @@ def find(path: Path) -> Files:
         order[file.name] = len(order)
         if file.inner == reports.LEFT_OUT and not file.is_special:
             _note_not_copied(files, file)
-        if reports.OF_FIXES.search(file.inner):
+        if reports.WRITTEN_BY_FIXES.search(file.inner):
             return
         if Path(file.name) == path / RISKS:  # `clusters` reads it, with that of the project
             return

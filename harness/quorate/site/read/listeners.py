@@ -62,7 +62,7 @@ def parse_sockets(answer: str) -> Sockets:
     )
 
 
-def at(text: str) -> tuple[str, int]:
+def parse_address_and_port(text: str) -> tuple[str, int]:
     """Return the address and port in `80`, `:80` or `[::1]:80`. A host's name gives `*`."""
     address, _, port = text.rpartition(":")
     if not port.isdecimal():

@@ -24,7 +24,9 @@ HEADER = re.compile(
 
 
 def split(name: str, text: str, *, is_quoted: bool = False) -> paste.Split:
-    """Split `text` into sources as `paste.split` does, after undoing what a mail has done to it.
+    """Return a source for each kind of configuration in `text`, which may be a mail or notes.
+
+    Only a file that no program gets may be such a post. `paste.split` does the splitting.
 
     Only a file that no program gets may be a post.
     """

@@ -21,14 +21,14 @@ FIXES = "fixes"
 """The folder that `--fixes` writes into its copy."""
 LEFT_OUT = f"{FIXES}/quorate-left-out.json"
 """Names each file that `--fixes` has not copied, and says whether it has any content."""
-OF_FIXES = re.compile(rf"(^|/){FIXES}/(steps\.\w+|changes\.diff|quorate[-_].*|[^/]+\.new)$")
+WRITTEN_BY_FIXES = re.compile(rf"(^|/){FIXES}/(steps\.\w+|changes\.diff|quorate[-_].*|[^/]+\.new)$")
 KNOWN = re.compile(
     r"(^|/)(drbd\.d/[^/]+|(etc/libvirt/qemu|etc/guests|sos_commands/(virsh|drbd|corosync))/.+"
     r"|crm_configure_show|(pcs|crm)_status[^/]*|crm_mon[^/]*|proc/drbd|drbd_info\.txt)$"
 )
 
 
-def strays(names: Iterable[str]) -> set[str]:
+def stray_files(names: Iterable[str]) -> set[str]:
     """Return the file `names` in sos or crm reports that are in no place for a cluster's files."""
     names = {*names}
     roots = tuple({root[1] for name in names if (root := ROOT.fullmatch(name))})

@@ -50,7 +50,7 @@ def fence_handler_missing(site: Site) -> Hits:
         if link.fences and link.tells("fence-peer") and not link.handler:
             hit = missing_option_hit(site, link, "fence-peer", partial(sound_handlers, site, drbd))
             yield replace(hit, place=link["fencing"].place)
-    for place, node, program, why in broken_handlers.every(site):
+    for place, node, program, why in broken_handlers.find_broken(site):
         where = f" on {node}" if node else ""
         yield Hit(
             place,

@@ -52,7 +52,7 @@ def service_competes(site: Site) -> Hits:
             continue
         node = site.owner_of(unit.place.file)
         # Nothing else brings a tiebreaker up.
-        spared = tiebreakers.every(site) if name == "drbd" else set()
+        spared = tiebreakers.unmanaged_nodes(site) if name == "drbd" else set()
         if node in spared:
             continue
         nodes = tuple(host for host in nodes_with_file(site, unit.place.file) if host not in spared)

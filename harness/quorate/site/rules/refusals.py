@@ -22,7 +22,7 @@ def drbd_syntax_error(site: Site) -> Hits:
     Fix this line or the one before it; `drbdadm dump` shows the error on a node.
     """
     for file in site.read.drbd_files:
-        yield from hits_of_remarks(site, drbd_files.strays(file))
+        yield from hits_of_remarks(site, drbd_files.invalid_entries(file))
         if file["common"] and not site.drbd_copies:
             yield from _first_refusal(site, file["common"], [])
     for resources in _read_together(site):

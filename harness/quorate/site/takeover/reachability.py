@@ -15,7 +15,7 @@ from quorate.site.pacemaker import locations
 from quorate.site.read import firewall
 from quorate.site.read.cib import Resource
 from quorate.site.read.firewall import Packet
-from quorate.site.read.listeners import ANY, Listener, at
+from quorate.site.read.listeners import ANY, Listener, parse_address_and_port
 from quorate.site.read.running import Running
 from quorate.site.read.source import Place
 from quorate.site.site import Site
@@ -151,7 +151,10 @@ class _Move(NamedTuple):
 
     def _is_configured_for(self, server: Resource, node: str, port: int) -> bool:
         """Return whether `server` is told on `node` to listen at the address and `port`."""
-        stated = (at(words[0]) for _, words in server_starts.own_listens(self.site, server, node))
+        stated = (
+            parse_address_and_port(words[0])
+            for _, words in server_starts.own_listens(self.site, server, node)
+        )
         return any(
             stated_port == port and Listener(host, port).serves(self.address)
             for host, stated_port in stated

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
 from quorate.site.read.cib import Resource
-from quorate.site.read.listeners import ANY, Listener, at
+from quorate.site.read.listeners import ANY, Listener, parse_address_and_port
 from quorate.site.read.source import Place
 from quorate.site.secrets import masked_log
 from quorate.site.site import Site
@@ -99,7 +99,10 @@ def _foreign_addresses(site: Site, resource: Resource, node: str) -> Iterator[Re
         for cluster_address in site.cib.of_type(*servers.ADDRESSES)
     }
     sockets = site.running[node].sockets
-    stated = [(place, at(words[0])[0]) for place, words in own_listens(site, resource, node)]
+    stated = [
+        (place, parse_address_and_port(words[0])[0])
+        for place, words in own_listens(site, resource, node)
+    ]
     for place, address in stated if sockets.devices and not sockets.binds_any else ():
         for other, running in site.running.items():
             if address in running.sockets.devices.keys() - sockets.devices.keys() - moving:

@@ -74,7 +74,7 @@ def topology_of(site: Site, workloads: Mapping[str, str]) -> Topology:
         "resources": resource_timers(site),
         "settings": {**values_in(site), "ping.enabled": (bool(ping_attribute),)},
         "resync_floors_kib": {
-            volume_of(replica): resync.floor_of(site, replica) for replica in site.replicas
+            volume_of(replica): resync.replica_floor_kib(site, replica) for replica in site.replicas
         },
     }
     return checked(raw, Topology, source=site.files.name)

@@ -16,7 +16,7 @@ def lacking_features(site: Site, workloads: Sequence[Workload]) -> list[str]:
     can_verify = drbds and all(link["verify-alg"] for link in replication.links(site, *drbds))
     constraints = (xml for owner in owners for xml in locations.constraints(site)[owner.id])
     reactions = (op["on-fail"] for owner in owners for op in owner.monitors)
-    floors_kib = (resync.floor_of(site, replica) for replica in replicas)
+    floors_kib = (resync.replica_floor_kib(site, replica) for replica in replicas)
     moves_at_first_failure = any(owner.meta["migration-threshold"].number == 1 for owner in owners)
     always_restarts = all(reaction.is_("", "restart") for reaction in reactions)
     lacks = {

@@ -4,7 +4,7 @@ import re
 
 import pytest
 from quorate.site import tools
-from quorate.site.remedy import filled
+from quorate.site.remedy import fill_in_names
 from quorate.site.rules.catalogue import RULES
 
 from suites.checks.selftest.advice.remedies import ADVICE, code_in, pattern_of, read
@@ -31,7 +31,7 @@ def _parsed_at_once():
 
 def unlike_the_printed(remedy, site):
     """Return the commands that differ from those which `check` prints, with the cluster's names."""
-    texts = (filled(remedy.rule.instead, hit.names) for hit in remedy.rule.hits(site))
+    texts = (fill_in_names(remedy.rule.instead, hit.names) for hit in remedy.rule.hits(site))
     printed = [code for text in texts for code in re.findall("`([^`]+)`", text)]
     return [
         (command, printed)

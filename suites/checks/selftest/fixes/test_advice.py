@@ -4,7 +4,7 @@ import pytest
 from quorate.site.fixes.catalogue import fix_for
 from quorate.site.fixes.words import advice
 from quorate.site.read.files import find
-from quorate.site.remedy import filled
+from quorate.site.remedy import fill_in_names
 from quorate.site.rules.catalogue import RULES
 from quorate.site.site import Site
 
@@ -65,7 +65,9 @@ CASES = [
 def test_the_remedy_has(tmp_path, name, edits, words):
     site, rule = Site(find(edited(tmp_path, *edits))), RULES[name]
     hits = rule.hits(site)
-    assert words in (advice(site, fix_for(site, rule, hits)) or filled(rule.instead, hits[0].names))
+    assert words in (
+        advice(site, fix_for(site, rule, hits)) or fill_in_names(rule.instead, hits[0].names)
+    )
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,7 @@ from quorate.site.collect import probes
 from quorate.site.collect.collect import as_files
 from quorate.site.coverage import not_in_files
 from quorate.site.drift.catalogue import drifts
-from quorate.site.remedy import filled
+from quorate.site.remedy import fill_in_names
 from quorate.site.rules import boot, lacking, running
 from quorate.site.site import Site
 from quorate.site.twin.versions import collected_packages
@@ -38,7 +38,9 @@ def findings(node):
     for rule in RULES:
         for hit in rule.hits(site):
             if not re.search("finds (its |/usr/lib/ocf)", hit.text):
-                said = f"{hit.text} {effects.get(hit.text)} {filled(rule.instead, hit.names)}\n"
+                said = (
+                    f"{hit.text} {effects.get(hit.text)} {fill_in_names(rule.instead, hit.names)}\n"
+                )
                 found[rule.name] = found.get(rule.name, "") + said
     return found
 

@@ -12,7 +12,7 @@ from quorate.site.collect import collect, probes
 from quorate.site.collect.collect import Visit, as_files
 from quorate.site.monitor import monitor
 from quorate.site.monitor.monitor import Status
-from quorate.site.remedy import filled
+from quorate.site.remedy import fill_in_names
 from quorate.site.site import Site
 
 from suites.checks.selftest.manual import sample
@@ -233,7 +233,7 @@ def test_a_name_in_a_file_is_only_an_argument_on_the_nodes():
     ],
 )
 def test_a_name_in_a_remedy_is_one_word(name, text):
-    assert filled("Type `rm ID` and `edit '<x id=\"ID\"/>'`. Done.", {"ID": name}) == text
+    assert fill_in_names("Type `rm ID` and `edit '<x id=\"ID\"/>'`. Done.", {"ID": name}) == text
 
 
 def test_the_manual_shows_real_output(call):
