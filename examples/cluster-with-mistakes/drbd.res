@@ -5,7 +5,7 @@ resource mail {
     disk {
         fencing resource-and-stonith;
         on-io-error detach;
-        c-min-rate 30M; disk-timeout 100;  # a choice: first read its warning in drbd.conf(5)
+        c-min-rate 30M;
     }
     net {
         protocol B;

@@ -43,8 +43,8 @@ from quorate.runs.results import WORST
 from quorate.runs.run_folder import (
     FACTS,
     INTERRUPTED,
-    LATEST,
     PAGE,
+    check_latest,
     make_run,
     milestones,
     now,
@@ -140,14 +140,14 @@ def _describe_selection(
 
 def _make_run_folder(reports: Path, shared: Path | None) -> Path:
     """Make and return the run's folder: `shared` if given, or else a new one in `reports`."""
-    latest = reports / LATEST
-    if latest.exists() and not latest.is_symlink():
-        raise pytest.UsageError(f"{latest}: is no link to a run; move it away")
     try:
+        check_latest(reports)
         if shared is None:
             return make_run(reports)
         shared.mkdir(parents=True, exist_ok=True)
         return shared
+    except InputError as error:
+        raise pytest.UsageError(str(error)) from None
     except OSError as error:
         raise pytest.UsageError(f"{reports}: cannot be written ({error.strerror})") from None
 

@@ -48,8 +48,20 @@ def make_run(reports: Path) -> Path:
     raise AssertionError("count() has no end")
 
 
+def check_latest(reports: Path) -> None:
+    """Check that the name `latest` in `reports` is free for a link.
+
+    Raises:
+        InputError: a file or a folder of the user's has that name.
+    """
+    latest = reports / LATEST
+    if latest.exists() and not latest.is_symlink():
+        raise InputError(f"{latest}: is no link to a run; move it away")
+
+
 def point_latest(run: Path) -> None:
     """Point the link `latest` to the folder `run`, atomically."""
+    check_latest(run.parent)
     link = run.parent / f".{LATEST}-{os.getpid()}"
     link.unlink(missing_ok=True)
     link.symlink_to(run.name)

@@ -6,7 +6,7 @@ from functools import partial
 from quorate.site import node_settings, paused_vms
 from quorate.site.drbd.replica_states import USUAL_SCORES
 from quorate.site.edits.cib import bounded, cib_value
-from quorate.site.edits.drbd import drbd_option, hosts_of
+from quorate.site.edits.drbd import hosts_of
 from quorate.site.edits.fix import Edit, Edits, FixLabel
 from quorate.site.edits.node_files import node_file, nodes_with_file, nodes_with_vms
 from quorate.site.pacemaker import sbd
@@ -30,11 +30,6 @@ RESUME_PAUSED_VM = FixLabel(
     "Let the monitor resume a VM that somebody has paused",
     "The VM restarts once. A VM that you or a backup pause then goes on at its next monitor, "
     "unless its resource is in maintenance.",
-)
-DETACH_STALLED_DISK = FixLabel(
-    "Detach a disk that has not answered for 10 s",
-    "If the disk completes a request later, the node can crash; drbd.conf(5) calls the option "
-    "dangerous. A disk that is only slow is detached too, and Pacemaker then moves its VM.",
 )
 PROMOTE_ONLY_GOOD_DATA = FixLabel(
     "Promote no replica that lacks data",
@@ -165,25 +160,6 @@ def paused_vm_unnoticed(site: Site) -> Hits:
 def _resume_paused_vm(site: Site, vm: Resource) -> Edits:
     yield from node_file(site, nodes_with_vms(site, [vm]), paused_vms.PATH, paused_vms.SCRIPT)
     yield from cib_value(site, "param", vm.id, "monitor_scripts", paused_vms.PATH)
-
-
-@rule("note", fix=DETACH_STALLED_DISK, proved_by=proofs.STALLED_PRIMARY)
-def stalled_disk_unnoticed(site: Site) -> Hits:
-    """DRBD waits for its own disk without a limit.
-
-    If the disk under a primary hangs, its VM cannot write, and Pacemaker shows no failure.
-
-    Read the warning about `disk-timeout` in drbd.conf(5). If you accept it, write `disk-timeout
-    100;` in `disk`.
-    """
-    for _, drbd in site.managed:
-        if drbd.tells("disk-timeout") and not drbd["disk-timeout"].number(0):
-            yield Hit(
-                drbd["disk-timeout"].place,
-                drbd.stated("disk-timeout"),
-                Subject(drbd.name),
-                edits=partial(drbd_option, site, drbd, "disk", "disk-timeout", "100"),
-            )
 
 
 @rule(

@@ -9,12 +9,12 @@ import shlex
 import shutil
 import subprocess
 import sys
-from contextlib import suppress
 from pathlib import Path
 
 import pytest
 from quorate.errors import Exit
 from quorate.paths import CHECKOUT
+from quorate.runs.run_folder import make_run, point_latest
 
 from suites.checks.selftest.command_line import replace_lab
 from suites.checks.selftest.manual import PAGES, name_of, sample
@@ -41,9 +41,9 @@ def collect_cluster(folder, since=None):
 
 
 def store_latest():
-    with suppress(FileExistsError):
-        Path("reports/latest").mkdir(parents=True)
-        store_run(Path("reports/latest"))
+    if not Path("reports/latest").exists():
+        store_run(latest := make_run(Path("reports")))
+        point_latest(latest)
 
 
 def prepare_project(quorate):

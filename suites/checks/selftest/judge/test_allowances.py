@@ -157,7 +157,8 @@ def test_one_more_reset_is_a_limit_if_the_dc_was_faster_than_a_persons_fencing(
     by_hand = fault(10, "bravo").model_copy(update={"form": {"kind": "fencing"}})
     told = line(18, "arbiter", "pacemaker-controld", f" notice: Transition 6 aborted: {reason}")
     resets = [[power(at_s, "bravo"), power(at_s + 1, "bravo", "started")] for at_s in resets_s]
-    read = record(by_hand, told, *resets)
+    asks = " notice: Requesting fencing (reboot) targeting node bravo"
+    read = record(by_hand, line(17, "arbiter", "pacemaker-controld", asks), told, *resets)
     [finding] = only_intended_nodes_lose_power(read)
     assert breach_of(read, finding).verdict == ("limit" if is_limit else "fail")
 

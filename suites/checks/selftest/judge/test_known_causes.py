@@ -331,8 +331,10 @@ def test_each_limit_has_evidence_and_a_bound_and_each_failure_a_fix():
 
 
 def test_each_cause_with_a_setting_names_a_rule_of_check_that_has_a_fix_and_a_proof():
+    has_only_a_harmful_setting = "stalled-disk-unnoticed"
     for cause in TABLE:
-        assert bool(cause.check_rule) == (cause.verdict == "fail"), cause.name
+        has_setting = cause.verdict == "fail" and cause.name != has_only_a_harmful_setting
+        assert bool(cause.check_rule) == has_setting, cause.name
         if cause.check_rule:
             rule = RULES[cause.check_rule]
             assert rule.fix, cause.name

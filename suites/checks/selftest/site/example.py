@@ -10,7 +10,6 @@ EXAMPLE = CHECKOUT / "examples" / "cluster"
 WRAPPER = '/usr/local/sbin/fence-peer";  # from `quorate fence-peer`'
 OF_THE_OLD_LAB = {
     "paused-vm-unnoticed",
-    "stalled-disk-unnoticed",
     "resync-target-promoted",
     "fence-device-stays-stopped",
 }
