@@ -25,7 +25,7 @@ NAME_OR_FIGURE = re.compile(
     r"(?P<figure>\b0x[0-9a-f]+|\b[0-9a-f]{8}(?:-?[0-9a-f]{4}){3}-?[0-9a-f]{12}\b|\d+)"
     r"|(?P<name>[^\W\d](?:[^\W\d]|-)*\d{0,3}(?!\d))"
 )
-"""The digits of a name, as of `drbd1` or `pcmk-2`, stay. Other figures differ from run to run."""
+"""The digits of a name, as of `vda1` or `pcmk-2`, stay. Other figures differ from run to run."""
 LONGEST_DETAIL = 240
 """Characters. A longer detail ends with a checksum of the whole."""
 INCIDENTAL_FACTS = ("node", "journal", "gentle", "after_s")
