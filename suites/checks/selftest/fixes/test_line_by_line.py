@@ -66,10 +66,11 @@ def follow(cib, quorate, monkeypatch):
             if " -- " in line:
                 assert_is_said(settle(cib), said, line)
 
-    def follow():
+    def follow(*only):
         original = meaning(etree.parse(cib).getroot())
         settings = {setting.rule for setting in node_settings.SETTINGS.values()}
         choices = [name for name, rule in RULES.items() if rule.fix and name not in settings]
+        choices = only or choices
         quorate("check", "cluster", "--fixes=new", *(f"--choose={rule}" for rule in choices))
         if not Path("new").exists():
             return ""
@@ -130,7 +131,7 @@ def test_the_stickiness_comes_before_a_move_is_cleared(cib, follow):
     cluster.move("shop", "elm")
     cib.write_bytes(etree.tostring(cluster.root, pretty_print=True))
     settle(cib)
-    page = follow()
+    page = follow("move-not-cleared", "guest-fails-back")
     assert page.index("shop resource-stickiness") < page.index("constraint cli-prefer-shop")
     assert "- Nothing stops, restarts or moves" in page
 

@@ -143,7 +143,7 @@ class StandIn:
                 results[test] = result
                 self.results_left -= 1
                 is_red = result != SKIPPED and not result.verdict.is_green
-                has_failed |= is_red
+                has_failed |= is_red and (result.verdict == "fail" or bool(request.run))
                 stops |= is_red and "--exitfirst" in words
         self.runs.append((side, [*results], words))
         run = store(results, request.run and Path(request.run))

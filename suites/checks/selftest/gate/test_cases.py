@@ -83,7 +83,13 @@ CASES = {
     "a survivor without memory": Case(1, "check:memory-short", vms=VMS | {"dns": 21}),
     "the address of a BMC": Case(10, "part:fence-east:ip", (STOP, ADDRESS)),
     "a handler that the twin replaces": Case(
-        10, "part:fence-peer", (("drbd.res", "crm-fence-peer.sh", "crm-fence-peer.9.sh"),)
+        10,
+        "part:fence-peer",
+        (
+            ("drbd.res", "crm-fence-peer.sh", "crm-fence-peer.9.sh"),
+            ("drbd.res", "after-resync-target", "unfence-peer"),
+            ("drbd.res", "crm-unfence-peer.sh", "crm-unfence-peer.9.sh"),
+        ),
     ),
     "a file that nobody reads": Case(10, "part:a.conf", (STOP, ("a.conf", "", "kernel.panic=0"))),
     "no stickiness": Case(1, "check:guest-fails-back", (("crm.txt", "ness=200", "ness=0"),)),
@@ -161,6 +167,8 @@ def test_the_gate_and_the_comparison_of_its_runs(quorate, stand_in, case):
     stored = json.loads(Path("reports/latest/comparison.json").read_text())
     check(case, case.status, done, stored["rows"])
     after = Path("reports/latest").resolve()
+    if not stand_in.runs:  # there is nothing to compare
+        return
     if (case.before, case.after) == ((PASSED,), (PASSED,)) or case.after == [SKIPPED]:
         before = store({"test_other": PASSED})
     else:

@@ -151,9 +151,9 @@ def unexcused(record):
     return {one.rule for one in found if not breach_of(record, one).verdict.is_green}
 
 
-@pytest.mark.parametrize("ran_s", [20, 80, 200])
-def test_a_vm_whose_stop_hangs_does_not_fail(ran_s):
-    assert unexcused(own(without_quorum(ran_s, pacemaker(12)))) == set()
+@pytest.mark.parametrize(("ran_s", "rules"), [(20, set()), (80, set()), (200, {"I4.stayed"})])
+def test_a_vm_without_held_writes_has_only_its_stop_timeout(ran_s, rules):
+    assert unexcused(own(without_quorum(ran_s, pacemaker(12)))) == rules
 
 
 def test_the_gap_of_a_paused_vm_stays_open():

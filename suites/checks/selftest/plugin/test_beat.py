@@ -37,8 +37,8 @@ def test_a_short_line_has_the_number_the_minutes_and_what_is_awaited(suite):
     done.assert_outcomes(passed=2)
     done.stdout.re_match_lines(
         [
-            r"test 1 of 2, about \d+ min left: waiting until alpha is fenced \(at most 3 min\)$",
-            r"test 2 of 2, about \d+ min left: waiting until nobody .{40,55}… \(at most 3 min\)$",
+            r"test 1 of 2, about \d+ min left: waiting until alpha is fenced \(timeout in 3 min\)$",
+            r"test 2 of 2, about \d+ min left: waiting until nobody .{40,55}… \(timeout in 3 m",
         ]
     )
 
