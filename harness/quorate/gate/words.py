@@ -23,6 +23,8 @@ from quorate.runs.test_file import suite_of
 from quorate.runs.versions import read_versions
 from quorate.text import counted, named
 
+SPARE = 1.2
+"""The factor on advised minutes. Estimates change with each result, and a race may run again."""
 NO_TWINS = "No test ran, because the twins do not differ, or there are none."
 CHECK_FAILS = "No test ran, because the check fails the change. --test-anyway runs them."
 NAMED = "Only the tests that you have named run, and not those that the gate would choose."
@@ -142,7 +144,7 @@ def why_ended(
         yield f"{ENDINGS.get(ending, f'Pytest ended with status {ending}.')} {GO_ON}"
     elif missing:
         tests = counted(len({run.chosen_test for run in missing}), "test")
-        needed = ceil(durations.of_all(missing) / 60)
+        needed = ceil(SPARE * durations.of_all(missing) / 60)
         yield (
             f"--minutes had no time for {tests}. To run only what is missing, type the same "
             f"command with --minutes {needed}, or without that option."

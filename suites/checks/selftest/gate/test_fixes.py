@@ -163,7 +163,8 @@ def test_minutes_buy_whole_pairs_and_the_advice_buys_the_rest(gate, stand_in):
         assert (done.code, "--accept" in done.out) == (Exit.INVALID, False)
         assert {STEPS, *proofs} <= ran["unchanged"]
         needed = re.search(r"same command with --minutes (\d+)", done.out)[1]
-        assert gate("--minutes", needed).code == Exit.OK
+        done = gate("--minutes", needed)
+        assert done.code == Exit.OK, done.out
 
 
 def test_an_edit_by_hand_beside_the_fixes_is_a_part_as_ever(gate):
