@@ -101,7 +101,7 @@ class LabBaseline:
         self._touched = False
 
     def _put_in_order(self) -> None:
-        """Bring back what the last test has left. If that fails, build the cluster anew."""
+        """Undo what the last test did to the cluster. If that fails, build the cluster anew."""
         try:
             with reporter.step("putting the cluster in order"):
                 put_in_order(self._lab)

@@ -104,7 +104,7 @@ class Estimate:
         return seconds * (KVM_SHARE if self._has_kvm else 1)
 
     def start_s(self, *, builds: bool) -> float:
-        """Return the seconds until the first test without a change: a build, or a restore."""
+        """Return the seconds of a build if `builds` or without a checkpoint; else of a restore."""
         if not builds and (self.state.checkpoint / MANIFEST).exists():
             return RESTORE_S
         return (BUILD_S + EACH_GUEST_S * len(self.plan.guests)) * (
@@ -114,7 +114,9 @@ class Estimate:
     def test_s(
         self, test: str, marks: Collection[str], topics: Collection[str] = (), *, has_fault: bool
     ) -> float:
-        """Return the time of a test that passes, or that is known to fail late in its return.
+        """Return the expected seconds of `test` on this machine.
+
+        It is assumed to pass, unless it is known to fail late in its return.
 
         `topics` are those of its mark `concerns`.
         """

@@ -55,6 +55,7 @@ def living_cluster(
     unchanged = lab.plan
 
     def bring_up() -> None:
+        """Set the lab's clock, and restore or build the unchanged cluster."""
         use_with_clock(lab, unchanged)
         if baseline.restores:
             _restore_or_build(lab, keep=keep)
@@ -63,6 +64,7 @@ def living_cluster(
                 _build(lab, keep=keep)
 
     def make() -> None:
+        """Bring the cluster up, in emulation if KVM fails, and apply the changes."""
         try:
             bring_up()
         except Unrestorable:
@@ -237,11 +239,13 @@ def _apply_changes(lab: Lab, changes: Sequence[Change], plan: Plan, *, saves: bo
     stack, changes = load_stack(lab.plan.stack), [with_versions(lab, change) for change in changes]
 
     def apply(lab: Lab, before: Plan) -> None:
+        """Install the components whose settings differ from `before`, then upgrade packages."""
         build(lab, [component for component in stack if component.is_changed(before, lab.plan)])
         if versions := [version for change in changes for version in change.upgrade]:
             upgrade(lab, versions)
 
     def settle(lab: Lab) -> None:
+        """Wait until the changed cluster has settled, sync its files, and clear its history."""
         lab.found = read_settings(lab)
         verify(lab, within=lab.timings.rejoin_patience)
         if lab.plan.twin:

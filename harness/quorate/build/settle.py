@@ -50,7 +50,9 @@ def verify_serving(target: Target, within: timedelta) -> None:
 
 
 def await_first_boot(lab: Lab, vm: GuestPlan) -> None:
-    """Wait until the user's own VM serves. If it does not before any fault, no test can tell more.
+    """Wait until the user's own `vm` has booted for the first time, and serves.
+
+    If it does not before any fault, no test can tell more.
 
     Raises:
         InputError: it does not. The message names the files with its screen and its console.
@@ -60,6 +62,7 @@ def await_first_boot(lab: Lab, vm: GuestPlan) -> None:
     problem = ""
 
     def answers() -> bool:
+        """Return whether the VM and its services answer, and remember the problem if not."""
         nonlocal problem
         problem = problem_of(vm) or silent_services(lab.plan, [vm])
         return not problem
@@ -81,7 +84,7 @@ def await_first_boot(lab: Lab, vm: GuestPlan) -> None:
 
 
 def come_to_rest(target: Target) -> None:
-    """Wait until a new cluster has also started what no guest needs.
+    """Wait until Pacemaker is idle in a new cluster, and has started all other resources too.
 
     A dampened attribute is written now. Else its rules would move or start something in each test.
     """
@@ -111,7 +114,7 @@ def sync_files(lab: Lab) -> None:
 
 
 def put_in_order(lab: Lab) -> None:
-    """Bring back what a test has left: power, links, replicas, guests, and Pacemaker's history.
+    """Restore power, links, replicas and guests' places after a test, and clear the history.
 
     Raises:
         LabError, ClusterError: the cluster does not settle.

@@ -56,7 +56,7 @@ class Sides:
 
 
 def sides_of(changes: Sequence[Change], read: ReadPlan) -> Sides:
-    """Lay the changes over the plan. This checks them before anything is built.
+    """Return the plans before and after `changes`, which are checked before anything is built.
 
     Raises:
         InputError: a change does not fit the plan, or would have no effect.
@@ -95,6 +95,7 @@ def _has_other_machines(unchanged: Plan, changed: Plan) -> bool:
     """Return whether a node or a VM comes or goes, or a node of the lab has another size."""
 
     def parts(plan: Plan) -> tuple[object, ...]:
+        """Return the memory of each node in `plan`, and the names of its guests."""
         sizes = Sizes(plan)
         return {name: sizes.node_mib(node) for name, node in plan.nodes.items()}, [*plan.guests]
 

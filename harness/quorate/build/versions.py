@@ -12,7 +12,9 @@ from quorate.runs.versions import Versions, write_versions
 
 
 def note_versions(lab: Lab, sides: Sides, run: Path | None) -> None:
-    """Note a run's changes and versions. Say in which a twin differs from its real nodes.
+    """Store the package versions that `run` tests, and print those in which a twin differs.
+
+    The titles of the changes are noted too. A twin is compared with its real nodes.
 
     Raises:
         LabError: the image of the unchanged side cannot be built.
