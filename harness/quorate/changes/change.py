@@ -74,7 +74,7 @@ class Change(StrictModel):
 
     @property
     def twin(self) -> Path | None:
-        """The plan of another twin, if that is the change."""
+        """The plan file of another twin if the change is to switch to it; else None."""
         return self._twin
 
     @property
@@ -141,6 +141,7 @@ def load_change(name: str) -> Change:
 
 
 def _read(file: Path) -> Change:
+    """Return the change in the YAML `file`. Raises InputError for a mistake in it."""
     raw = anchored(content(file, Change), file)
     if isinstance(raw.get("plan"), dict):
         with_paths(raw["plan"], file)
@@ -155,6 +156,7 @@ def _read(file: Path) -> Change:
 
 
 def _other_twin(plan: Path) -> Change:
+    """Return the change that switches to the twin with the plan file `plan`."""
     if not content(plan, Plan).get("twin"):
         raise InputError(f"--change {plan.parent}: is no twin; name a change's file")
     change = Change(title=f"the twin in {plan.parent.name}")
@@ -163,6 +165,7 @@ def _other_twin(plan: Path) -> Change:
 
 
 def _setting(text: str) -> Change:
+    """Return the change that makes the one setting `text`, which has the form KEY=VALUE."""
     change = Change(title=text, plan=dict(parse_setting(text, "--change")))
     change._name = re.sub("=.*/", "=", text)
     return change

@@ -43,6 +43,7 @@ def derive(
     lab.use(plan)
 
     def apply_and_settle() -> None:
+        """Apply the changes, run their scripts, and wait until the cluster has settled."""
         with reporter.step(f"applying: {', '.join(change.title for change in changes)}"):
             apply(lab, before)
             for change in changes:
@@ -63,6 +64,7 @@ def derive(
 
 
 def _run_scripts(lab: Lab, change: Change) -> None:
+    """Run each script of `change` on the nodes that it is meant for."""
     plan = lab.plan
     for script, nodes in (
         (change.nodes, plan.members),
