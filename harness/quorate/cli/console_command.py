@@ -65,7 +65,7 @@ class Screen:
         self._located_s = -inf
 
     def show_last(self, lines: int) -> None:
-        """Show the end of the output so far."""
+        """Print the last `lines` lines of the guest's console output so far."""
         earlier = b"".join(port.news() for port in self._ports).splitlines(keepends=True)
         _write_to_terminal(b"".join(earlier[-lines:]).replace(ASK_CURSOR, b"") if lines else b"")
 
@@ -86,7 +86,7 @@ class Screen:
 
 
 def _attach(screen: Screen, capsule: Capsule, answer_s: float) -> None:
-    """Pass output and keys on, until the user leaves, or the input or the lab ends."""
+    """Connect the terminal to `screen`, until the user leaves, or the input or the lab ends."""
     inputs, end_s = [STDIN], inf
     while time.monotonic() < end_s and capsule.running:
         screen.refresh()

@@ -96,7 +96,10 @@ def lift(
 
 
 def _lift(target: Lab, order: Path, fault: Fault | OwnFault) -> str | None:
-    """Lift a fault, or return why it is still in place. It must not keep others in place."""
+    """Lift `fault` and delete its file `order`, or return why the fault is still in place.
+
+    It raises nothing for that, since one fault must not keep others in place.
+    """
     try:
         fault.lift(target)
     except (LabError, ClusterError) as error:
@@ -108,7 +111,7 @@ def _lift(target: Lab, order: Path, fault: Fault | OwnFault) -> str | None:
 
 @contextmanager
 def _attached_lab(state: State) -> Iterator[Lab]:
-    """Hold the lab for one command.
+    """Lock the running lab of `state`, connect to it, and yield it for one command.
 
     Raises:
         LabError: the lab is down, a test run holds it, or a fault does not bite or end in time.

@@ -25,7 +25,7 @@ KINDS: dict[str, type] = {kind.kind.replace("_", "-"): kind for kind in get_args
 
 
 def usage(name: str) -> str:
-    """Return the words of a kind of fault. Those in brackets may be left out."""
+    """Return the usage line of the kind of fault `name`, with optional values in brackets."""
     words = (
         field.name.upper() if field.default is MISSING else f"[{field.name.upper()}]"
         for field in _fields(name)
@@ -34,12 +34,15 @@ def usage(name: str) -> str:
 
 
 def meaning(name: str) -> str:
-    """Return what a fault does."""
+    """Return the description of the kind of fault `name`, without its example."""
     return (inspect.getdoc(KINDS[name]) or "").partition("\n\nExample:")[0]
 
 
 def values(name: str) -> Iterator[str]:
-    """Yield what each word of a fault may be, unless its name says it."""
+    """Yield a help line with the allowed values for each argument of the kind of fault `name`.
+
+    There is none if the argument's name says it all.
+    """
     for field in _fields(name):
         allowed, default = _describe_type(field.type), field.default
         if isinstance(default, tuple):
@@ -70,7 +73,7 @@ def _describe_type(kind: Any) -> str:
 
 
 def fault_of(words: Sequence[str], plan: Plan) -> Fault:
-    """Return the fault of a kind and the values of its fields, in order.
+    """Return the fault that `words` name: its kind, and then the values of its fields in order.
 
     A list has commas. A field with the word `-` has its default.
 

@@ -60,5 +60,5 @@ def _options(words: Sequence[str]) -> Options:
 
 
 def _is_refused() -> bool:
-    """Return whether the variable has chosen this machine's packages."""
+    """Return whether QUORATE_TREE chooses this machine's packages instead of the Debian tree."""
     return os.environ.get("QUORATE_TREE", "auto") not in ("auto", "")

@@ -19,7 +19,7 @@ def print_json(content: object) -> None:
 
 
 def progress(step: str) -> None:
-    """Show on a terminal what is being done."""
+    """Print the name of the current `step` to standard error, if that is a terminal."""
     if sys.stderr.isatty():
         print(f"quorate: {one_line(step)}", file=sys.stderr)
 

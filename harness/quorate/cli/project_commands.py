@@ -104,7 +104,7 @@ def _upgrade_project(folder: Path) -> None:
 
 
 def _print_next_steps(enter: str) -> None:
-    """Print what this installation can do next, after the command `enter`."""
+    """Print the commands to type next in a new project, beginning with the command `enter`."""
     if not lacks_lab():
         write("Now type, as root:", enter, "quorate doctor", "quorate test")
         return

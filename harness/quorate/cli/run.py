@@ -45,7 +45,10 @@ def load(names: Iterable[str] = FUNCTIONS) -> None:
 
 
 def load_installed() -> Exit:
-    """Import what this call needs. In a light installation, the help has only what works there."""
+    """Import the modules that the typed command needs, and return an exit status.
+
+    In a light installation, the help has only what works there.
+    """
     word = _command_word() or "--help"
     if word in OF_NO_COMMAND and (word == "--version" or not lacks_lab()):
         return Exit.OK
@@ -58,7 +61,7 @@ def load_installed() -> Exit:
 
 
 def hand_over_to_tree() -> Exit:
-    """Let the Debian tree run a command that needs it. For any other command, this returns."""
+    """Replace this process with the Debian tree's `quorate` if needed; else return a status."""
     if IN_CHECKOUT or _command_word() in (*OF_SITE, "init"):
         return Exit.OK
     try:

@@ -161,7 +161,7 @@ def list_all(lab_dir: LabDir = LAB_DIR, as_json: Json = False) -> None:
 
 
 def _status(state: State) -> str:
-    """Return `up` or `down`, or `root's` if only root can find out."""
+    """Return whether the lab of `state` is `up` or `down`; `root's` if only root can find out."""
     try:
         return "up" if Capsule(state).running else "down"
     except PermissionError:
