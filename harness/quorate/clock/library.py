@@ -11,7 +11,9 @@ COMPILE = ("gcc", "-shared", "-fPIC", "-O2", "-Wall", "-Wextra")
 
 
 def build_library(folder: Path) -> Path:
-    """Compile the library into a folder, unless it is there. Return its path.
+    """Compile the library that gives QEMU the lab's clock into `folder`, and return its path.
+
+    One that is there already is kept.
 
     Raises:
         LabError: the compiler is missing or fails.

@@ -23,7 +23,7 @@ class MachineThreads:
         self._ran_ns: dict[int, int] = {}
 
     def search(self) -> None:
-        """Find the machines that have started."""
+        """Find the QEMU processes that have started, and watch their virtual CPUs."""
         for pid in {*self._children.read_text().split()} - self._files.keys():
             with suppress(OSError):  # it has ended
                 if not Path(f"/proc/{pid}/comm").read_text().startswith("qemu-system"):
@@ -33,7 +33,7 @@ class MachineThreads:
                     self._files[pid] = [(_open(t / "stat"), _open(t / "schedstat")) for t in cpus]
 
     def sample(self) -> tuple[int, int]:
-        """Return how many threads have work now, and their nanoseconds since the last call."""
+        """Return how many virtual CPUs are busy, and the nanoseconds run since the last call."""
         working = ran_ns = 0
         for pid, threads in [*self._files.items()]:
             try:
@@ -47,6 +47,7 @@ class MachineThreads:
         return working, ran_ns
 
     def _forget(self, pid: str) -> None:
+        """Stop watching the QEMU process `pid`, and close its files in /proc."""
         for stat, schedstat in self._files.pop(pid):
             self._ran_ns.pop(schedstat, None)
             os.close(stat)
@@ -54,11 +55,12 @@ class MachineThreads:
 
 
 def _open(file: Path) -> int:
+    """Open `file` for reading, and return its file descriptor."""
     return os.open(file, os.O_RDONLY)
 
 
 def write_ticks(page: Page, threads: MachineThreads) -> None:
-    """Write ticks until this process is killed."""
+    """Advance the clock in `page` for ever, at a rate that follows the load of `threads`."""
     policy, ticks = RatePolicy(len(os.sched_getaffinity(0))), 0
     looked_ns = time.monotonic_ns() - TICK_NS
     while True:
@@ -77,7 +79,10 @@ def write_ticks(page: Page, threads: MachineThreads) -> None:
 
 
 def main() -> None:
-    """Pace the page that the argument names. A late pacer holds the clock, so it goes first."""
+    """Drive the clock in the file that the command line names, with real-time priority.
+
+    A late pacer holds the clock, so it goes first.
+    """
     with suppress(OSError):  # as in most containers
         os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(1))
     write_ticks(Page(Path(sys.argv[1])), MachineThreads(os.getppid()))

@@ -59,7 +59,7 @@ class Page:
 
     @staticmethod
     def create(file: Path, now_s: float, setting: Setting) -> None:
-        """Make a new page, whose clock stands at this time until a pacer runs."""
+        """Write the shared clock `file`, whose time stands at `now_s` until a pacer runs."""
         file.write_bytes(bytes(mmap.PAGESIZE))
         page = Page(file)
         page.set(setting)
@@ -67,27 +67,27 @@ class Page:
 
     @property
     def setting(self) -> Setting:
-        """What `set` has got last."""
+        """The clock's working rate and quick rate, as `set` has last stored them."""
         return Setting(self.working_rate, self._numbers[QUICK_RATE])
 
     def set(self, setting: Setting) -> None:
-        """Tell the pacer how to run the clock."""
+        """Store the rates of `setting` in the shared page, from which the pacer reads them."""
         self._numbers[TOP_RATE] = 1.0 if setting.quick_rate else setting.working_rate
         self._numbers[WORKING_RATE], self._numbers[QUICK_RATE] = setting
 
     def now_s(self) -> float:
-        """See `TimeSource.now_s`."""
+        """Return the lab's time in seconds, which never goes back."""
         now_ns, (real_ns, lab_ns, rate) = self._present()
         return (lab_ns + int(min(now_ns - real_ns, TICK_NS) * rate)) / 1e9
 
     @property
     def rate(self) -> float:
-        """See `TimeSource.rate`."""
+        """The clock's rate at this moment, in lab seconds per real second."""
         return self._present()[1].rate
 
     @property
     def working_rate(self) -> float:
-        """See `TimeSource.working_rate`."""
+        """The clock's rate while a node works, if no other program takes the CPUs."""
         return self._numbers[WORKING_RATE]
 
     @property
@@ -97,17 +97,20 @@ class Page:
 
     @property
     def rates(self) -> tuple[float, float]:
-        """See `TimeSource.rates`."""
+        """The clock's lowest and highest rate."""
         least = 1.0 if self.is_fixed else LEAST_SHARE
         return self.working_rate * least, self._numbers[TOP_RATE]
 
     @property
     def totals(self) -> Totals:
-        """What other programs have cost so far."""
+        """The running totals that show how much other programs have slowed the clock."""
         return Totals(self._numbers[WORKING_S], self._numbers[MISSED_S])
 
     def extend(self, rate: float, *, share: float = 1.0, missed: float = 0.0) -> int:
-        """Add a tick. Return when it begins; the next one must not be added before that."""
+        """Append a tick at `rate`, and return the real time in nanoseconds at which it begins.
+
+        The next tick must not be added before that.
+        """
         last = self._tick(self._integers[LAST])
         real_ns = max(last.real_ns + TICK_NS, time.monotonic_ns())
         self._publish(Tick(real_ns, last.lab_ns + int(TICK_NS * last.rate), rate))
@@ -116,11 +119,13 @@ class Page:
         return real_ns
 
     def _publish(self, tick: Tick) -> None:
+        """Write `tick` to the shared page, and then mark it as the latest one."""
         number = self._integers[LAST] + 1
         TICK.pack_into(self._memory, FIRST_TICK + number % TICKS * TICK.size, *tick)
         self._integers[LAST] = number
 
     def _tick(self, number: int) -> Tick:
+        """Return the tick `number` from the ring buffer in the shared page."""
         return Tick(*TICK.unpack_from(self._memory, FIRST_TICK + number % TICKS * TICK.size))
 
     def _present(self) -> tuple[int, Tick]:

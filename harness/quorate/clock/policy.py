@@ -32,7 +32,7 @@ class RatePolicy:
     _got: float = 0.0
 
     def next_rate(self, working_rate: float, *, wanted: int, got: float) -> float:
-        """Return the rate after a tick in which the threads wanted and got so many CPUs.
+        """Return the clock's next rate, from the CPUs that the nodes `wanted` and `got`.
 
         Threads that wait for each other lower no rate: a node that a test has loaded must miss its
         timers as it would at a fixed rate.
@@ -55,14 +55,15 @@ class RatePolicy:
 
     @property
     def share(self) -> float:
-        """The share of the working rate that makes up for other programs."""
+        """The factor by which the working rate is lowered while other programs take the CPUs."""
         return max(LEAST_SHARE, self._share_left_by_others)
 
     @property
     def missed(self) -> float:
-        """The share of the CPU time that the lowest rate does not make up for."""
+        """The share of CPU time that the nodes miss although the clock is at its lowest rate."""
         return 1 - self._share_left_by_others / self.share
 
     @property
     def _share_left_by_others(self) -> float:
+        """Return the share of the wanted CPU time that other programs leave, from 0 to 1."""
         return min(1.0, (self._got + NOISE) / (ENOUGH * self._wanted + NOISE))

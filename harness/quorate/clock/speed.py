@@ -31,7 +31,7 @@ def quick_rate(plan: Plan) -> float:
 
 
 def setting_for(quick: float, slowness: float) -> Setting:
-    """Return how the clock runs on a machine that takes so many times as long."""
+    """Return the clock's rates for a machine that is `slowness` times slower than expected."""
     return Setting(quick / min(SLOWEST, max(MARGIN, slowness)), quick)
 
 
@@ -51,7 +51,9 @@ class SpeedFollower:
         return cls(page) if page else None
 
     def hear(self, node: str, calculation_ms: float, *, at_s: float) -> float:
-        """Take a calculation. Return its time at the working rate, or 0 if it is too old to tell.
+        """Adjust the clock's working rate to the time that a test calculation took on `node`.
+
+        Return that time at the working rate, or 0 if it is too old to tell.
 
         The quickest node counts, so that no fault lowers the rate by slowing one down.
         """
