@@ -21,7 +21,7 @@ _avoided: dict[object, tuple[Target, frozenset[str]]] = {}
 
 @contextmanager
 def avoiding(target: Target, nodes: Iterable[str]) -> Iterator[None]:
-    """Make these nodes the last choice of `some_member`, because Corosync may drop them.
+    """Make `nodes` the last choice of `some_member` in the body, as Corosync may drop them.
 
     No probe can tell that: a node that is cut off stays quorate until its token timeout.
     """
@@ -59,7 +59,10 @@ def _is_among(names: Collection[str], node: Node) -> bool:
 
 
 def by_preference(topology: Topology, victims: Collection[str]) -> list[Node]:
-    """Return the members: first an arbitrator, which has the least load, and the victims last."""
+    """Return the members in the order in which to ask them: an arbitrator first, `victims` last.
+
+    An arbitrator has the least load.
+    """
     return sorted(topology.nodes.values(), key=lambda n: (n.name in victims, n.role is Role.DATA))
 
 

@@ -57,7 +57,7 @@ class Condition:
         return [part.sentence for part in self._failing_parts(status)]
 
     def broken(self, status: ClusterStatus) -> bool:
-        """Return whether the snapshot shows that it does not hold."""
+        """Return whether `status` shows that the condition is false, and not just unknown."""
         return any(not part.unknown(status) for part in self._failing_parts(status))
 
     def _failing_parts(self, status: ClusterStatus) -> list[Condition]:

@@ -26,6 +26,7 @@ def fenced(node: Node, *, times: int = 1) -> Condition:
     """
 
     def holds(status: ClusterStatus) -> bool:
+        """Return whether `status` shows at least that many fencings of the node."""
         return status.view.times_fenced(node.name) >= times
 
     often = f" {times} times" if times > 1 else ""
@@ -80,9 +81,11 @@ def runs_on(guest: Guest, node: Node, *others: Node) -> Condition:
     """
 
     def reported(status: ClusterStatus) -> bool:
+        """Return whether Pacemaker reports the guest on the node, and only there."""
         return (node.name,) in {r.nodes for r in status.view.resources if r.name == guest.resource}
 
     def forgotten(status: ClusterStatus) -> bool:
+        """Return whether Pacemaker reports the guest nowhere, and has no failure of it."""
         # Pacemaker reports the guest nowhere until it has asked the node again. It does the same
         # for a guest that its agent did not find, but then there is a failure.
         view = status.view
@@ -107,6 +110,7 @@ def stopped_on(guest: Guest, node: Node) -> Condition:
     """
 
     def holds(status: ClusterStatus) -> bool:
+        """Return whether the node answers in `status`, and does not run the guest."""
         return node.name in status.reachable and guest.name not in _guests_on(status, node)
 
     return Condition(f"{guest} is stopped on {node}", holds)
@@ -117,6 +121,7 @@ def online(nodes: Iterable[Node]) -> Condition:
     names = [node.name for node in nodes]
 
     def holds(status: ClusterStatus) -> bool:
+        """Return whether each of the nodes answers in `status`, and is online and clean."""
         members = status.view.members
         return all(n in status.reachable and n in members and members[n].well for n in names)
 
@@ -128,6 +133,7 @@ def links_up(topology: Topology) -> Condition:
     """Each member reaches the others on each ring of Corosync."""
 
     def holds(seen: Membership) -> bool:
+        """Return whether the membership `seen` has a link for each ring, all connected."""
         return len(seen.links) >= len(topology.rings) and not any(health.links("", seen))
 
     return _on_each_member("all rings are connected", holds)
@@ -142,6 +148,7 @@ def _on_each_member(sentence: str, fact: Callable[[Membership], bool]) -> Condit
     """Return the condition that each member answers, and `fact` holds for its membership."""
 
     def holds(status: ClusterStatus) -> bool:
+        """Return whether each node answers in `status`, and `fact` holds for its membership."""
         return all(survey and fact(survey.membership) for survey in status.nodes.values())
 
     return Condition(sentence, holds, membership=True)
@@ -157,6 +164,7 @@ def offline(node: Node) -> Condition:
     """Pacemaker knows the node, and it is no online, clean member."""
 
     def holds(status: ClusterStatus) -> bool:
+        """Return whether `status` lists the node, but not as online and clean."""
         members = status.view.members
         return node.name in members and not members[node.name].well
 
@@ -172,6 +180,7 @@ def disconnected(guest: Guest) -> Condition:
     """
 
     def holds(status: ClusterStatus) -> bool:
+        """Return whether each replica of the guest is up, and exchanges no data."""
         sides = _replicas(status, guest.name, guest.disk)
         return len(sides) == len(guest.disk.nodes) and all(map(drbd.is_alone, sides))
 
@@ -186,6 +195,7 @@ def outdated(guest: Guest) -> Condition:
     """
 
     def holds(status: ClusterStatus) -> bool:
+        """Return whether a writable replica of the guest knows that its peer is outdated."""
         sides = _replicas(status, guest.name, guest.disk)
         return any(side.writable and drbd.knows_peer_is_old(side) for side in sides)
 
@@ -202,6 +212,7 @@ def _replicas_are_healthy(name: str, volume: Volume, *, used: bool = True) -> Co
     storage, least = storage_of(volume), volume.primaries if used else 0
 
     def holds(status: ClusterStatus) -> bool:
+        """Return whether all replicas are up and healthy, with an allowed number of primaries."""
         sides, primaries = _replicas(status, name, volume), len(status.primaries(name))
         roles_fit = not storage.promotes or least <= primaries <= volume.primaries
         return len(sides) == len(volume.nodes) and all(map(storage.is_healthy, sides)) and roles_fit
@@ -225,6 +236,7 @@ def no_guest_stops(plan: Plan | Topology) -> Condition:
     ids = {guest.resource for guest in plan.guests.values()}
 
     def holds(status: ClusterStatus) -> bool:
+        """Return whether no guest has the role Stopping in `status`."""
         guests = (resource for resource in status.view.resources if resource.name in ids)
         return all(guest.role != "Stopping" for guest in guests)
 
@@ -240,6 +252,7 @@ def under_control() -> Condition:
     """No node is in maintenance mode, and no resource is unmanaged or blocked."""
 
     def holds(status: ClusterStatus) -> bool:
+        """Return whether nothing in `status` is in maintenance, unmanaged or blocked."""
         view = status.view
         if view.maintenance or any(member.maintenance for member in view.members.values()):
             return False
@@ -254,6 +267,7 @@ def placed(guest: Guest) -> Condition:
         return Condition(f"{guest} runs once", lambda s: len(s.running(guest.name)) == 1)
 
     def holds(status: ClusterStatus) -> bool:
+        """Return whether the guest runs once, on a primary, and no primary is too many."""
         hosts, primaries = status.running(guest.name), status.primaries(guest.name)
         return len(hosts) == 1 and hosts[0] in primaries and len(primaries) <= guest.disk.primaries
 

@@ -32,6 +32,7 @@ def read_settings(target: Target) -> Topology:
     """
 
     def ask() -> Site | None:
+        """Return the site from the first data node that gives its files, or None."""
         return next(filter(None, (_read_site(target, n) for n in target.plan.data_nodes)), None)
 
     try:

@@ -124,7 +124,7 @@ class Outlook:
         return lab_time.now_s() - self._quiet_since_s
 
     def _why_final_without_stonith(self, status: ClusterStatus, *, moved: bool) -> str | None:
-        """Return why a cluster without STONITH has shown all that it will do."""
+        """Return why waiting longer is useless in a cluster without STONITH, or None."""
         if self._topology.fencing.enabled:
             return None
         not_live = (guest.name for guest in self._topology.guests.values() if not guest.live)
@@ -248,14 +248,17 @@ class Outlook:
         return is_rechecked or self._forgets(view) or not standstill.dc_is_idle(self._target, view)
 
     def _out_of_control(self, lost: str, view: Pacemaker) -> str | None:
-        """Return the loss of control, once it has outlasted an election."""
+        """Return the reason `lost` once the cluster was quiet for long enough; else None.
+
+        Without a DC, that includes the time of an election.
+        """
         timers = self._topology.timers
         elects = not view.dc and lost not in (standstill.NO_NODE, standstill.NO_POWER)
         election_s = timers.membership_s + timers.dc_deadtime_s if elects else 0
         return lost if self._quiet_s >= QUIET_S + election_s else None
 
     def _why_idle_for_good(self, view: Pacemaker) -> str | None:
-        """Return that Pacemaker does nothing, if no monitor and no timeout can change that."""
+        """Return a sentence if Pacemaker is idle beyond all monitors and timeouts, or None."""
         patience_s, quiet_s = self._patience_s(view), self._quiet_s
         if quiet_s < patience_s - QUIET_S:
             return None

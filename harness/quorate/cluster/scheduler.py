@@ -29,7 +29,9 @@ def schedule(target: Target, cib: bytes) -> bytes:
 
 
 def scores(target: Target, cib: bytes) -> bytes:
-    """Return the report with the scores. A lab needs no Pacemaker on this machine, so a node can.
+    """Return the XML scores of crm_simulate for `cib`, from this machine or else from a node.
+
+    A lab needs no Pacemaker on this machine.
 
     Raises:
         LabError: neither this machine nor a node gives one.

@@ -93,7 +93,10 @@ def take_snapshot(target: Target, timeline: Timeline, *, membership: bool = Fals
 def _with_resources(
     survey: NodeStatus, node: str, view: Pacemaker, topology: Topology
 ) -> NodeStatus:
-    """Add the guests that are no VMs: only Pacemaker knows where they run."""
+    """Return `survey` with the guests added that are no VMs, and run on `node` in `view`.
+
+    Only Pacemaker knows where they run.
+    """
     here = {
         resource.name
         for resource in view.resources

@@ -70,7 +70,7 @@ def view_without_quorum(target: Target, status: ClusterStatus) -> Pacemaker:
 
 
 def notice_s(topology: Topology) -> float:
-    """Return the longest time in which Pacemaker notices something, and begins to act.
+    """Return the most seconds that Pacemaker needs to notice a failure and begin to act.
 
     A monitor begins, and hangs until its timeout. That of the ping target makes its attempts, and
     its result is dampened. Corosync and the storage drop a peer. They all run side by side.

@@ -74,7 +74,7 @@ def _facts_of_pacemaker(view: Pacemaker) -> Iterator[str]:
 
 
 def _out_of_control(view: Pacemaker) -> str:
-    """Return what is in maintenance, unmanaged or blocked, as a part of that line."""
+    """Return what is in maintenance, unmanaged or blocked in `view`, as ", blocked: web"."""
     aside = [name for name, member in view.members.items() if member.maintenance]
     facts = {
         "in maintenance": ["all"] if view.maintenance else aside,

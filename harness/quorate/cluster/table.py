@@ -56,7 +56,7 @@ def remarks(plan: Plan, status: ClusterStatus) -> list[str]:
 def summary(
     plan: Plan, status: ClusterStatus, power: dict[str, bool], serving: dict[str, bool]
 ) -> dict[str, JsonValue]:
-    """Return the snapshot for JSON. Every key is always present."""
+    """Return `status`, `power` and `serving` as one mapping for JSON, always with every key."""
     missing: list[JsonValue] = [*settled(plan).lacking(status)]
     hosts: dict[str, JsonValue] = {guest: [*status.running(guest)] for guest in plan.guests}
     content: dict[str, JsonValue] = _STATUS.dump_python(status, mode="json")
@@ -95,4 +95,5 @@ def _replica_state(status: ClusterStatus, node: str, guest: str) -> str:
 
 
 def _yes_or_no(answer: bool) -> str:
+    """Return "yes" or "no" for `answer`."""
     return "yes" if answer else "no"
