@@ -131,7 +131,10 @@ class FencePower:
         self._switch(name, "on")
 
     def pause(self, *_: object, **__: object) -> NoReturn:
-        """Raise Unsupported: only a hypervisor can pause a node, or do the rest of `Power`."""
+        """Raise Unsupported, since a fence device cannot pause a node.
+
+        Only a hypervisor can do that, or the rest of `Power`.
+        """
         raise Unsupported("a fence device only switches the power")
 
     unpause = is_paused = subscribe = unsubscribe = pause

@@ -19,7 +19,7 @@ from quorate.target.shell import Unreachable
 
 
 def prove(target: ExistingCluster, cluster: Cluster, fault: Fence) -> None:
-    """Have the node fenced, as soon as the injected fault has emptied it.
+    """Fence the node of `fault` once it is empty, and check that only that node loses power.
 
     Raises:
         ClusterError: the power did not go as ordered. The message names the device.

@@ -61,7 +61,10 @@ def _probe_url(site: Site, resource: Resource, sockets: Sequence[Sockets]) -> st
 
 
 def _probe_scheme(port: int, parts: list[Resource], programs: set[str]) -> str:
-    """Return the URL scheme for `port`: a database's, or `tcp` if that asks the same there."""
+    """Return the URL scheme that probes `port`: that of a database, or else `tcp`.
+
+    It is also `tcp` where that asks the same at this port.
+    """
     if port == mysql_probe.PORT:
         return "mysql"
     for kind in SERVERS:

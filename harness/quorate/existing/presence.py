@@ -37,7 +37,7 @@ Present = Mapping[str, Presence]
 
 
 def look(shell: Shell, nodes: Iterable[Node]) -> Present:
-    """Return the presence of each of `nodes` that answers over SSH, by the node's name."""
+    """Return boot id, active units and Pacemaker's view of each of `nodes` that answers."""
 
     def ask(node: Node) -> Presence | None:
         """Return the presence of `node`, or None if it is silent."""

@@ -101,7 +101,7 @@ class _Rejoin:
         return lab_time.now_s() - self._changed_s
 
     def advance(self) -> list[str]:
-        """Switch silent nodes on or start their units, as is due, and return what is missing."""
+        """Power on silent nodes or start their units, as is due; return the unmet conditions."""
         self._present = self._target.look()
         if (missing := [*self._unmet_conditions()]) != self._missing:
             self._missing, self._changed_s = missing, lab_time.now_s()

@@ -14,7 +14,9 @@ PACEMAKER = (2, 0, 4)
 
 
 def check(shell: Shell, nodes: Iterable[Node]) -> dict[str, str]:
-    """Return each fault that `nodes` lack a program for, by its inventory name, with the reason.
+    """Return why each kind of fault is impossible on `nodes`, which lack a program for it.
+
+    The keys are the faults' names in the inventory.
 
     Raises:
         LabError: a node does not answer, or its Pacemaker is too old to be read.

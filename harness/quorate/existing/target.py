@@ -157,7 +157,7 @@ class ExistingCluster:
         return present
 
     def give_up(self, why: str, answering: Collection[str]) -> str:
-        """Print and return `why` a test ends, and give up the nodes that are not `answering`."""
+        """Treat all nodes but those `answering` as off, and print and return `why` a test ends."""
         self._given_up = self.before.keys() - {*answering}
         reporter.say(why)
         return why
