@@ -32,7 +32,7 @@ class Pair(NamedTuple):
 
 
 def choices(state: State) -> Iterator[tuple[Pair, Step]]:
-    """Yield each step that may follow in `state`, after the pair that it would cover."""
+    """Yield each step that may follow in `state`, with its pair of fault kind and state name."""
     moments: list[Moment | int] = ["rest"]
     if state.faults:
         moments += ["recovery", *DELAYS_S, *state.moments()]

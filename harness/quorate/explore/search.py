@@ -38,7 +38,7 @@ class Search:
         """By the file of its test: what to say about a failure."""
 
     def run(self, seed: int) -> None:
-        """Finish what an earlier search has begun, and then draw until the time is over."""
+        """Run the unfinished schedules, and then random ones from `seed`, until time is up."""
         unfinished = [entry for entry in self._store.entries.values() if entry.unfinished]
         with suppress(_OutOfTime):
             for entry in chain(unfinished, self._draw_entries(seed)):

@@ -30,20 +30,20 @@ class State:
 
     @classmethod
     def healthy(cls, topology: Topology) -> State:
-        """Return the state of the checkpoint."""
+        """Return the state before any fault, with each guest on the node that it prefers."""
         guests = topology.guests.items()
         return cls(topology, {name: frozenset([guest.prefers]) for name, guest in guests})
 
     @cached_property
     def impacts(self) -> list[Impact]:
-        """What the cluster has to cope with, the latest last."""
+        """The impacts of a running resync and of the faults in place, the latest last."""
         resync = Impact(outdates=True, nodes=self.catching_up, only=tuple(self.hosts))
         impacts = [impact_of(fault, self.topology) for fault in self.faults]
         return [resync, *impacts] if self.catching_up else impacts
 
     @cached_property
     def lost(self) -> frozenset[str]:
-        """The machines without a vote."""
+        """The names of the machines that the faults in place have left without a vote."""
         return lost_by(self.impacts)
 
     @cached_property
