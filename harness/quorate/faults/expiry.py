@@ -36,7 +36,7 @@ class Expiry:
         self._process = target.run_later(command, after=EXPIRY)
 
     def cancel(self) -> None:
-        """End the process, because the fault was lifted. May be called again."""
+        """Kill the process that would lift the fault, and delete its file. May be called again."""
         # Kill the whole group: the process is a child of the one that entered the capsule.
         with suppress(ProcessLookupError):
             os.killpg(self._process.pid, signal.SIGKILL)

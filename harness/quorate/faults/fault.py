@@ -178,7 +178,7 @@ class ShellFault:
         )
 
     def last_answer(self, target: Target) -> str:
-        """Return what shows that the fault is not gone, for a message."""
+        """Run the command `GONE`, and return its answer as a phrase for an error message."""
         if not self.GONE:
             return ""
         node, command = self._node_and_command(target, self.GONE)

@@ -155,7 +155,7 @@ def card_of(node: Node, network: str) -> str:
 
 
 def neighbour(topology: Topology, node: Node, network: str) -> str:
-    """Return another address on a network: the gateway, or a node's. Raises Unsupported."""
+    """Return the gateway's or another node's address on `network`. Raises Unsupported."""
     others = (other.addresses.get(network) for other in topology.nodes.values() if other != node)
     for address in filter(None, (topology.gateways.get(network), *others)):
         return str(address)

@@ -130,7 +130,7 @@ class DroppedTraffic(NodeFault):
                     yield f"add rule {chain} {match}counter {LOSE[hook]}"
 
     def _matches(self, hook: str, network: str) -> Iterator[str]:
-        """Yield the matches of one chain, as nft(8) has them."""
+        """Yield nft's match expressions for the packets to drop at `hook` on `network`."""
         address = self.peer.addresses[network] if self.peer else None
         peer = PEER[hook].format(address=address) if address else ""
         share = "" if self.percent == 100 else f"numgen random mod 100 < {self.percent} "

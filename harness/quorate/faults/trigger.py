@@ -153,7 +153,7 @@ class Trigger:
         return replace(self, delay=delay)
 
     def wait(self, target: Target, timeline: Timeline, *, within: timedelta) -> float:
-        """Wait for the event and the delay, and return the moment that the trigger aims at.
+        """Wait for the trigger's event and delay, and return the lab time of their end.
 
         Raises:
             Timeout: no such event came in time.
