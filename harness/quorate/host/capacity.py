@@ -110,6 +110,6 @@ def _memory_left_mib(group: Path) -> int | None:
 
 
 def _words_in(group: Path, *file_names: str) -> list[str]:
-    """Return the words of those files that a group has."""
+    """Return the words in those of `file_names` that exist in the control group folder `group`."""
     files = [group / name for name in file_names if (group / name).exists()]
     return [word for file in files for word in file.read_text().split()]

@@ -41,7 +41,7 @@ class Requirement:
 
 
 def rights() -> Requirement:
-    """Check for root, or sudo."""
+    """Check that this process is root, or that sudo is installed."""
     if os.geteuid() == 0:
         return Requirement("rights", Verdict.OK, "root")
     if shutil.which("sudo"):
@@ -50,7 +50,7 @@ def rights() -> Requirement:
 
 
 def packages(listed: str) -> Requirement:
-    """Check the host packages. `listed` has the form of packages.txt."""
+    """Check that the host has each package in `listed`, which has the form of packages.txt."""
     lines = [line.split() for line in listed.splitlines()]
     needed = [words for words in lines if len(words) == 2 and not words[0].startswith("#")]
     users_own = () if users_plugin() is None else (PLUGIN,)
@@ -72,7 +72,7 @@ def _vagrant_without_apt() -> str:
 
 
 def modules(names: Iterable[str]) -> Requirement:
-    """Check for Python modules."""
+    """Check that the Python modules `names` are installed."""
     missing = [name for name in names if importlib.util.find_spec(name) is None]
     if missing:
         detail = f"missing: {', '.join(missing)}; run `pip install .` or, in a checkout, `make up`"
@@ -110,7 +110,7 @@ def tun(device: Path) -> Requirement:
 
 
 def namespaces() -> Requirement:
-    """Check for namespaces, by making those of the capsule."""
+    """Check that this machine can make the network, mount and PID namespaces of a lab."""
     command = ["unshare", "--net", "--mount", "--pid", "--fork", "true"]
     if os.geteuid():
         return Requirement("namespaces", Verdict.NOTE, "not tried: needs root")
@@ -135,7 +135,7 @@ def firewall() -> Requirement:
 
 
 def _present(proof: str) -> bool:
-    """Return whether a proof exists: an absolute path, which may be a pattern, or a command."""
+    """Return whether the program, or the absolute path or glob pattern, in `proof` exists."""
     if proof.startswith("/"):
         return any(Path("/").glob(proof[1:]))
     return shutil.which(proof) is not None

@@ -85,7 +85,10 @@ def disk_space(state: State) -> Requirement:
 
 
 def acceleration(state: State) -> Requirement:
-    """Find how nodes would run with `--accel auto`. Both ways work; emulation is slower."""
+    """Return the finding on whether `--accel auto` would choose KVM or emulation, and why.
+
+    Both ways work; emulation is slower.
+    """
     if reason := accel.plain_reason():
         return Requirement("acceleration", Verdict.OK, f"tcg, since {reason}")
     if os.geteuid():
@@ -124,7 +127,7 @@ def speed(plan_file: Path, state: State | None = None) -> Requirement:
 
 
 def lab(state: State) -> Requirement:
-    """Find whether the lab is up, and whether it has a checkpoint."""
+    """Return the finding on whether the lab of `state` is up, and has a checkpoint."""
     if state.folder.is_dir() and not os.access(state.folder, os.R_OK | os.X_OK):
         return Requirement(
             "lab", Verdict.NOTE, f"{state.name} belongs to root; only root can read it"

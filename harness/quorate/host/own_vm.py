@@ -13,7 +13,10 @@ lazy from quorate.lab import own_image
 
 
 def findings(state: State, plan: Plan) -> Iterator[Requirement]:
-    """Yield the image, and what the lab cannot give to it. Without an image, that of each VM."""
+    """Yield the doctor's findings on the image of the user's VM, and on hardware that it lacks.
+
+    They name what the lab cannot give to that VM; without an image, to each VM.
+    """
     if vm := plan.own_vm:
         yield _check_image(state, plan, vm)
     for name, sentences in plan.twin.unmatched.items():

@@ -44,6 +44,7 @@ def measure_slowness(node: Image) -> float:
     script = SCRIPT.format(calculation=node_agent.CALCULATION)
 
     def probe(_: int) -> float:
+        """Boot one emulated test VM, and return the usual milliseconds of its calculation."""
         return _usual_ms(run_probe(node, Acceleration.TCG, script, limit_s=LIMIT_S))
 
     with reporter.step("measuring this machine"), ThreadPoolExecutor(PROBES) as pool:
@@ -66,7 +67,7 @@ def known_slowness(state: State) -> float | None:
 
 
 def in_words(slowness: float, plan: Plan) -> str:
-    """Return a slowness, and what it means for the clock of a plan."""
+    """Return a sentence on this machine's `slowness`, and the clock rate that `plan` gets."""
     rate = setting_for(quick_rate(plan), slowness).working_rate
     clock = f"the lab's clock runs at rate {rate:.2f} while a node works, and faster while all wait"
     if "clock_rate" in plan.model_fields_set:
@@ -75,7 +76,7 @@ def in_words(slowness: float, plan: Plan) -> str:
 
 
 def _usual_ms(console: str) -> float:
-    """Return the time that a quarter of the calculations did not exceed, as the judge does."""
+    """Return the lower quartile of the calculation times in `console`, as the judge does."""
     took_ms = [float(number) for number in re.findall(r"calculation=(\d+\.\d{3})", console)]
     took_ms = [*filter(None, took_ms)]
     if len(took_ms) < 4:

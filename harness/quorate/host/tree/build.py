@@ -88,7 +88,7 @@ def unpack(package: Path, root: Path) -> None:
 
 
 def _mmdebstrap() -> list[str]:
-    """Return the command, as it is typed in the installer's folder."""
+    """Return the mmdebstrap command that builds the tree, to run in the installer's folder."""
     names = re.findall(r"(?m)^[^#\s]+ (\S+)$", (HERE.parent / "packages.txt").read_text())
     is_default = archive.mirror() == archive.DEFAULT_MIRROR  # then it adds the security updates
     return [
@@ -105,7 +105,10 @@ def _mmdebstrap() -> list[str]:
 
 
 def _install(installer: Path, cache: Path, log: Path) -> None:
-    """Run mmdebstrap. Its packages' scripts have not run, so it gets what they would have made."""
+    """Run mmdebstrap in the folder `installer`, with its output in `log`. Raises TreeError.
+
+    The scripts of its packages have not run, so it gets what they would have made.
+    """
     for name, line in (("passwd", "root:x:0:0::/root:/bin/sh\n"), ("group", "root:x:0:\n")):
         inside(installer, f"/etc/{name}").write_text(line)
     (installer / "usr/bin/awk").symlink_to("mawk")
@@ -120,7 +123,7 @@ def _install(installer: Path, cache: Path, log: Path) -> None:
 
 
 def _show(log: str, meter: Meter) -> None:
-    """Show how far apt is, by its output."""
+    """Show on `meter` which package apt has reached, by its output `log`."""
     *_, total, since = ["", "", *re.split(r"(\d+) newly installed", log)]
     counts = {step: since.count(f"\n{start}") for start, step in STEPS.items()}
     if total and (step := next(filter(counts.get, reversed(counts)), None)):

@@ -30,12 +30,15 @@ class TreeError(Exception):
 
 
 def inside(root: Path, path: str | Path) -> Path:
-    """Return the place of an absolute path below another root folder."""
+    """Return where the absolute `path` lies if `root` is the root folder."""
     return root / str(path).lstrip("/")
 
 
 def say(text: str) -> None:
-    """Print a line. Standard output belongs to the command that follows."""
+    """Print `text` as a line to standard error.
+
+    Standard output belongs to the command that follows.
+    """
     clear = "\r\x1b[K" if sys.stderr.isatty() else ""
     print(f"{clear}quorate: {text}", file=sys.stderr, flush=True)
 
@@ -47,7 +50,7 @@ class Meter:
         self._shown = time.monotonic()
 
     def show(self, text: str) -> None:
-        """Show how far the step is."""
+        """Show the progress `text`: in place on a terminal, or else as a line now and then."""
         if sys.stderr.isatty():
             print(f"\r\x1b[Kquorate: {text}", end="", file=sys.stderr, flush=True)
         elif time.monotonic() - self._shown >= EVERY_S:
@@ -71,7 +74,10 @@ def alone(tree: Path) -> Iterator[None]:
 
 
 def replace(file: Path, content: bytes, mode: int = 0o644) -> None:
-    """Give a file this content in one step, unless it has it. A link is replaced, not followed."""
+    """Write `content` to `file` in one step, unless it is there already.
+
+    A link is replaced, not followed.
+    """
     if file.is_symlink() or not file.is_file() or file.read_bytes() != content:
         file.parent.mkdir(parents=True, exist_ok=True)
         new = file.with_name(f".{file.name}.{os.getpid()}")

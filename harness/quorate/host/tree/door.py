@@ -21,7 +21,7 @@ exec {command} "$0" "$@"
 
 
 def tree_of(venv: Path) -> Path | None:
-    """Return the tree that an environment was made in, or None."""
+    """Return the Debian tree in which the Python environment `venv` was made, or None."""
     note = venv / NOTE
     return Path(os.fsdecode(note.read_bytes())) if note.is_file() else None
 
@@ -47,7 +47,7 @@ def make(tree: Path, venv: Path) -> None:
 
 
 def connect(tree: Path, venv: Path) -> None:
-    """Let the commands of an environment enter this tree, with the Python that made it."""
+    """Replace the python3 of `venv` by a script that runs the original Python inside `tree`."""
     [home] = re.findall(r"(?m)^home = (.*)", (venv / "pyvenv.cfg").read_text())
     door = DOOR.format(command=shlex.join(_entering_command(Path(home, "python3"), tree, venv)))
     replace(venv / "bin/python3", os.fsencode(door), 0o755)

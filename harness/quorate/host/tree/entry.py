@@ -24,7 +24,9 @@ ALL_PROCESSES_END = ("unshare", "--pid", "--fork", "--kill-child", "--mount-proc
 
 
 def run_in(tree: Path, venv: Path, command: Sequence[str]) -> NoReturn:
-    """Replace this process with a command in the tree. There, the Python of `venv` is this one.
+    """Replace this process with `command`, run inside the Debian `tree`.
+
+    There, the Python of `venv` is this one.
 
     Raises:
         TreeError: there is no tree, or it cannot be entered.
@@ -53,7 +55,10 @@ def run_in(tree: Path, venv: Path, command: Sequence[str]) -> NoReturn:
 
 
 def arguments(command: Sequence[str]) -> Iterator[str]:
-    """Yield the arguments of Python. Only those that name a file of the machine are translated."""
+    """Yield the arguments of the Python `command`, with paths rewritten as the tree sees them.
+
+    Only those that name a file of the machine are translated.
+    """
     is_for_node = [*(command[3:4] if "-m" in command[1:2] else command[2:3])] in FOR_A_NODE
     for before, word in pairwise(command):
         is_of_labs = before == "--lab-dir" or word.startswith("--lab-dir=")
@@ -62,7 +67,10 @@ def arguments(command: Sequence[str]) -> Iterator[str]:
 
 
 def with_tree_paths(word: str) -> str:
-    """Return an argument, in which a path such as /etc/corosync leads to the machine's file."""
+    """Return the argument `word`, with a path of the machine rewritten as the tree sees it.
+
+    So a path such as /etc/corosync leads to the machine's file.
+    """
     match = re.fullmatch(r"(--[\w-]+=)?(/(?!(?:usr/)?s?bin/).+)", word)
     if match and (seen := as_seen(Path(match[2]))) != Path(match[2]):
         return f"{match[1] or ''}{seen}"
@@ -101,13 +109,16 @@ def _account() -> str:
 def sealed(
     tree: Path, command: Sequence[str], folder: Path, output: IO[str] | None = None
 ) -> Iterator[subprocess.Popen[bytes]]:
-    """Start a command that installs packages. It sees `folder` as /mnt, and ends with the context.
+    """Start `command` in `tree`, with only `folder` of this machine as /mnt; yield its process.
+
+    It is for commands that install packages. The process ends with the context.
 
     Raises:
         TreeError: the tree cannot be entered.
     """
 
     def prepare() -> None:
+        """Move the child process into the sealed tree, and report an error to its parent."""
         try:
             mounts.enter_sealed(tree, folder)
         except (TreeError, OSError) as error:

@@ -17,7 +17,7 @@ PIP = ("-m", "pip", "install", "-qq", "--disable-pip-version-check", "--no-cache
 
 
 def command_in(labs: Path) -> Path:
-    """Return the `quorate` of the tree in this folder. Install what is missing or outdated.
+    """Return the path of `quorate` in the tree below `labs`, after installing or updating it.
 
     Raises:
         TreeError: that failed.

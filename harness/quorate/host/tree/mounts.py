@@ -58,7 +58,7 @@ def enter_sealed(tree: Path, folder: Path) -> None:
 
 
 def is_own(path: Path) -> bool:
-    """Return whether an absolute path lies in one of the tree's folders."""
+    """Return whether the absolute `path` is in a top folder that the Debian tree provides."""
     return not OWN.isdisjoint(path.parts[1:2])
 
 

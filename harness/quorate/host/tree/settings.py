@@ -36,7 +36,7 @@ def environment() -> dict[str, str]:
 
 
 def folders() -> Iterator[Path]:
-    """Yield the places of the machine that keep their paths, though they lie in /var or /run."""
+    """Yield the machine's folders that the tree sees at the same path, even in /var or /run."""
     named = (os.environ.get(name, "") for name in FOLDER_VARIABLES)
     return (Path(path) for path in (*FOLDERS, *named) if path.startswith("/"))
 
