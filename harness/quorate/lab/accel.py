@@ -73,7 +73,10 @@ def why_not_kvm(state: State, node: Image) -> str | None:
 
 
 def plain_reason() -> str | None:
-    """Return a reason against KVM that needs no proof. The limits for KVM are those of hardware."""
+    """Return why KVM is ruled out on this machine without starting a test VM, or None.
+
+    The limits for KVM are those of hardware.
+    """
     if reason := _why_no_nested_kvm():
         return reason
     if this_machine.is_virtual():
@@ -82,7 +85,7 @@ def plain_reason() -> str | None:
 
 
 def give_up_kvm(state: State, why: str) -> None:
-    """Note that only emulation has built a cluster. `auto` then stays with the emulated one."""
+    """Remember `why` a build under KVM failed, so that `auto` stays with emulation."""
     choices.remember(state, "kvm", f"the build under KVM failed ({why})")
 
 

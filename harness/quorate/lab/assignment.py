@@ -12,7 +12,9 @@ from quorate.plan.plan import Plan
 
 
 def assign_labs(plans: Sequence[Plan], labs: Sequence[State]) -> list[State]:
-    """Return another lab for each plan: one with its checkpoint, or else the first that is left.
+    """Return a separate one of `labs` for each of `plans`, if possible with its checkpoint.
+
+    A plan without one gets the first lab that is left.
 
     There must be at least as many labs as plans.
     """

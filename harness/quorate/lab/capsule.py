@@ -108,6 +108,7 @@ class Capsule:
         """Call `act`, in a thread, as soon as the lab has ended."""
 
         def wait(process: psutil.Process) -> None:
+            """Wait until `process` has ended, and then call `act`."""
             process.wait()
             act()
 
@@ -135,7 +136,7 @@ class Capsule:
 
     @contextmanager
     def outside(self) -> Iterator[None]:
-        """Move this thread back for the duration of the context, for instance to download files."""
+        """Leave the lab's network namespace during the body, for instance to download files."""
         self._leave_network()
         try:
             yield
@@ -223,7 +224,10 @@ class Capsule:
             child.returncode = 0
 
     def _leave_network(self) -> None:
-        """Move this thread back. Else it could reach nothing outside, not even for another lab."""
+        """Move this thread back into the network namespace from which it entered the lab's.
+
+        Else it could reach nothing outside, not even for another lab.
+        """
         if self._outside is not None:
             _move_to(self._outside)
             self._outside = None

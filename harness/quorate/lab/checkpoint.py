@@ -114,7 +114,9 @@ class Checkpoint:
         self._write_manifest(json.dumps(manifest, indent=1))
 
     def take_over(self, other: Checkpoint) -> None:
-        """Make this a copy of another lab's checkpoint. Both share its files: nobody writes there.
+        """Replace this checkpoint by hard links to the files of another lab's checkpoint `other`.
+
+        Both share the files: nobody writes there.
 
         Raises:
             OSError: the other checkpoint is being deleted, or this machine's disk is full.
@@ -165,7 +167,7 @@ class Checkpoint:
         return [self._with_own_paths(manifest, xml) for xml in manifest["domains"].values()]
 
     def _with_own_paths(self, manifest: dict[str, Any], xml: str) -> str:
-        """Return a machine's definition with the paths of this lab, if another one saved it."""
+        """Return a machine's `xml` with this lab's folder in place of the one in `manifest`."""
         here = str(self._disks.parent)
         return xml.replace(f"{manifest.get('lab', here)}/", f"{here}/")
 

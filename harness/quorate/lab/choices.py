@@ -35,7 +35,7 @@ def in_use(state: State) -> bool:
 
 
 def forget_unused(state: State) -> None:
-    """Let the next run choose again, unless a checkpoint needs the choices."""
+    """Delete the stored choices of acceleration and speed, unless a checkpoint needs them."""
     if not in_use(state):
         shutil.rmtree(state.root / FOLDER, ignore_errors=True)
 

@@ -51,19 +51,24 @@ def set_nice(pid: int, nice: int) -> None:
 
 
 def pass_to_session(pid: int) -> None:
-    """Give the nice value of a process to its session, which must be one of the lab's."""
+    """Give the nice value of the process `pid` to its session, which must be one of the lab's."""
     with suppress(OSError):  # it has ended, or this kernel has no automatic groups
         (PROC / f"{pid}/autogroup").write_text(f"{os.getpriority(os.PRIO_PROCESS, pid)}\n")
 
 
 def in_own_session() -> list[str]:
-    """Return a prefix for a command that leads a new session, to do `pass_to_session` for it."""
+    """Return a command prefix that gives this process's nice value to the command's session.
+
+    It does `pass_to_session` for a command that leads a new session.
+    """
     nice = os.getpriority(os.PRIO_PROCESS, 0)
     return ["sh", "-c", f'echo {nice} 2>/dev/null >/proc/self/autogroup; exec "$@"', "sh"]
 
 
 def pass_to_new_sessions(known: set[int]) -> set[int]:
-    """In a capsule, call `pass_to_session` for each session that is not known. Return all of them.
+    """Give each session that is not `known` its process's nice value; return all session ids.
+
+    Call it in a capsule. It does `pass_to_session` for each.
 
     libvirt starts each machine in a session of its own. One that began outside has the id 0 here.
     """
@@ -77,7 +82,10 @@ def pass_to_new_sessions(known: set[int]) -> set[int]:
 
 
 def limiting_group(groups: str) -> str | None:
-    """Return the control group within which alone priority counts. `groups` is /proc/PID/cgroup."""
+    """Return the control group outside of which the lab's priority has no effect, or None.
+
+    `groups` is the text of /proc/PID/cgroup.
+    """
     for _, controllers, path in (line.split(":", 2) for line in groups.splitlines()):
         top = "/".join(path.split("/")[:2])
         weight = CGROUPS / top.lstrip("/") / "cpu.weight"

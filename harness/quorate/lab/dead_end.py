@@ -20,7 +20,7 @@ SETTINGS = {
 
 
 def add(plan: Plan) -> None:
-    """Add the routes that end the traffic of the plan's own VM, if it has one.
+    """Add routes that refuse what the user's own VM, if any, sends to machines outside the lab.
 
     Call it in a new lab, once its networks exist.
 

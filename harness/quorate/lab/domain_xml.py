@@ -14,7 +14,10 @@ LEASES = "<dhcp><range start='{}' end='{}'/>{}</dhcp>"
 
 
 def network_of(plan: Plan, name: str) -> str:
-    """Return a network. On `lan`, the hypervisor is also the router of the user's own VM."""
+    """Return libvirt's XML for the network `name` of `plan`.
+
+    On `lan`, the hypervisor is also the router of the user's own VM.
+    """
     leases, router = leases_of(plan) if name == "mgmt" else "", ""
     if name == "lan" and (vm := plan.own_vm):
         lease, gateway = (

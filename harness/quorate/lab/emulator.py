@@ -25,7 +25,7 @@ make these look-ups cheaper."""
 
 
 def write_emulator(folder: Path) -> Path:
-    """Write the script into a folder, unless it is there. Return its path.
+    """Write the script that wraps QEMU into `folder`, unless it is there. Return its path.
 
     libvirt examines QEMU again, for 0.6 s, whenever this file changes. It changes with QEMU.
     """

@@ -38,7 +38,7 @@ class Port:
         return self._open_device() is not None
 
     def news(self) -> bytes:
-        """Return the output since the last call. A restore of the lab begins the file anew."""
+        """Return the console's output since the last call. A restore of the lab begins anew."""
         with suppress(FileNotFoundError), self.log.open("rb") as log:
             log.seek(self._read if self._read <= log.seek(0, os.SEEK_END) else 0)
             text, self._read = log.read(), log.tell()

@@ -135,7 +135,7 @@ class Hypervisor:
         )
 
     def press_enter(self, name: str) -> None:
-        """Press that key on the machine's keyboard. It is lost if the machine does not run."""
+        """Press Enter on the keyboard of the machine `name`. Does nothing if it does not run."""
         with suppress(libvirt.libvirtError):
             domain = self._libvirt.lookupByName(name)
             domain.sendKey(libvirt.VIR_KEYCODE_SET_LINUX, 0, [KEY_ENTER], 1)
@@ -250,6 +250,7 @@ class Hypervisor:
         """
 
         def restore_one(name: str) -> None:
+            """Restore the saved machine `name`. Raises LabError if that fails."""
             try:
                 restore(self._libvirt, memories[name], here)
             except (OSError, LookupError, libvirt.libvirtError) as error:

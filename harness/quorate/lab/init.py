@@ -115,6 +115,7 @@ def _start_clock(state: State) -> None:
     )
 
     def watch() -> None:
+        """Wait until the pacer ends, store the reason, and end the lab."""
         try:
             why = (pacer.communicate()[0].strip().splitlines() or ["it was killed"])[-1]
             state.last_words.write_text(f"the pacer of the lab's clock has ended ({why})")

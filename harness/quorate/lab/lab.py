@@ -231,7 +231,7 @@ class Lab:
         self._hypervisor = Hypervisor(self.capsule.libvirt_uri, self._yield_processors)
 
     def save(self, stack: str) -> None:
-        """Save the cluster's present state as the checkpoint, and restore it."""
+        """Save the cluster as the checkpoint for the digest `stack`, and restore it."""
         self.save_as(self.checkpoint, self.digest(stack), step="saving the checkpoint")
         # Another lab may take it over, and this lab's next build replaces Vagrant's box volume.
         for node in self.plan.nodes:
@@ -355,7 +355,7 @@ class Lab:
             self._lock.close()
 
     def _yield_processors(self, name: str) -> None:
-        """Give a machine that boots less of the processors (see power_events.py)."""
+        """Lower the CPU priority of the machine `name`, which boots (see power_events.py)."""
         with suppress(LabError):  # the lab ends
             if process := self.capsule.machine(name):
                 yield_processors(process)

@@ -45,7 +45,7 @@ class LabClock:
 
     @property
     def sleep(self) -> list[str]:
-        """The command that takes seconds of the lab, like sleep(1)."""
+        """The command that sleeps for seconds of the lab's time, like sleep(1)."""
         if self.file.exists():
             return [sys.executable, "-m", "quorate.clock.page", str(self.file)]
         return ["sleep"]

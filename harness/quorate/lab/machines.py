@@ -138,7 +138,7 @@ class Machines:
             _kill_vagrant()
 
     def empty(self, node: Node, image: Image) -> None:
-        """Give a data node that is off the disks of a new machine."""
+        """Replace the disks of `node`, which is off, by a new `image` and an empty data disk."""
         disks = self.state.disks
         for name in (f"{node}.img", f"{node}-system2.qcow2")[: self.plan.system_disks]:
             overlay(disks / name, image.disk)
@@ -166,7 +166,7 @@ class Machines:
             folder.mkdir()
 
     def _seed_box(self, node: Image) -> None:
-        """Install the box as Vagrant does, and an overlay of it under the name of its volume.
+        """Install the image `node` as Vagrant's box, and an overlay of it as the box's volume.
 
         As the volume exists, vagrant-libvirt uploads nothing.
         """

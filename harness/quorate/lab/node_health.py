@@ -27,7 +27,9 @@ def check_clock(shell: Shell, node: Node) -> None:
 
 
 def check_rate(name: str, read_s: Callable[[], float], *, apart_s: float = APART_S) -> None:
-    """Check a clock by two readings. However long they take, a right clock passes.
+    """Check that the clock of `name`, which `read_s` reads, runs at the lab's rate.
+
+    It is read twice. However long the readings take, a right clock passes.
 
     Raises:
         LabError: it does not run at the lab's rate.

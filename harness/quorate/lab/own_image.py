@@ -90,6 +90,7 @@ def check_files(state: State, plan: Plan) -> None:
 
 
 def _is_plain_key(file: str) -> bool:
+    """Return whether `file` is a private SSH key that needs no passphrase."""
     with suppress(OSError, ValueError, TypeError, SSHException, UnknownKeyType):
         return Path(file).stat().st_size < 2**16 and PKey.from_path(file).can_sign()
     return False
@@ -125,11 +126,13 @@ def _problems(vm: GuestPlan) -> Iterator[str]:
 
 
 def _is_written(file: BinaryIO) -> bool:
+    """Return whether another program holds QEMU's write lock on the image `file`."""
     asked = FLOCK.pack(fcntl.F_WRLCK, os.SEEK_SET, WRITER, 1, 0)
     return bool(FLOCK.unpack(fcntl.fcntl(file, fcntl.F_OFD_GETLK, asked))[0] != fcntl.F_UNLCK)
 
 
 def _first_sectors(vm: GuestPlan) -> bytes:
+    """Return the first two large sectors of the disk in the image of `vm`."""
     with tempfile.TemporaryDirectory(prefix="quorate-") as folder:
         file, size = Path(folder, "sectors"), f"bs={2 * LARGE_SECTOR}"
         words = ["-f", vm.format, size, "count=1", f"if={vm.image}", f"of={file}"]
@@ -138,6 +141,7 @@ def _first_sectors(vm: GuestPlan) -> bytes:
 
 
 def _problems_of_partitions(vm: GuestPlan, start: bytes) -> Iterator[str]:
+    """Yield what is wrong with the partition table or boot code in the first sectors `start`."""
     if start[SECTOR - 2 : SECTOR] != b"\x55\xaa":
         other = f", or if it has another format, {CONVERT}" if vm.format == "raw" else ""
         yield f"has no partition table; copy the whole disk from which the VM boots{other}"
@@ -156,6 +160,7 @@ def _problems_of_partitions(vm: GuestPlan, start: bytes) -> Iterator[str]:
 
 
 def _problems_of_qcow2(head: bytes, image: Path) -> Iterator[str]:
+    """Yield why `image`, which begins with `head`, is no complete and usable qcow2 file."""
     if not head.startswith(QCOW2):
         yield f"is no qcow2 file; write `format: raw` if it is that, or else {CONVERT}"
     version, backing, encryption, features = struct.unpack_from(">4xIQ16xI36xQ", head)
@@ -182,12 +187,15 @@ def _lack_of_room(state: State, plan: Plan, vm: GuestPlan) -> str:
 
 
 def _base_path(state: State, plan: Plan, vm: GuestPlan) -> Path:
+    """Return the path of the data disk with the copy of the image of `vm`, named by its inputs."""
     inputs = repr((vm.image, vm.format, vm.image_stamp, plan.data_disk_mib))
     return state.own_vm / f"{hashlib.sha256(inputs.encode()).hexdigest()[:12]}.qcow2"
 
 
 def base_disk(state: State, plan: Plan, vm: GuestPlan) -> Path:
-    """Return a data disk that has the image where the first logical volume will lie.
+    """Return the path of a data disk with the image of `vm`, and make that disk if it is missing.
+
+    The image is where the first logical volume will lie.
 
     Both replicas are overlays of it, so they are equal without a first resync.
 

@@ -37,15 +37,18 @@ def subscribe(
     def on_lifecycle(
         _: object, domain: libvirt.virDomain, event: int, detail: int, *__: object
     ) -> None:
+        """Report the lifecycle `event` of `domain` to `notify`, and a boot also to `booted`."""
         if (event, detail) == boot:
             booted(domain.name())
         notify(domain.name(), CHANGES[event] if event < len(CHANGES) else str(event))
 
     def on_reset(_: object, domain: libvirt.virDomain, *__: object) -> None:
+        """Report a reset of `domain` to `notify` and to `booted`."""
         notify(domain.name(), RESET)
         booted(domain.name())
 
     def on_watchdog(_: object, domain: libvirt.virDomain, *__: object) -> None:
+        """Report to `notify` that the watchdog of `domain` has fired."""
         notify(domain.name(), WATCHDOG)
 
     callbacks = {
@@ -64,6 +67,7 @@ def run_event_loop() -> None:
     libvirt.virEventRegisterDefaultImpl()
 
     def run() -> None:
+        """Handle libvirt's events for ever."""
         while True:
             libvirt.virEventRunDefaultImpl()
 
@@ -75,7 +79,7 @@ NICE = 5
 
 
 def yield_processors(process: psutil.Process) -> None:
-    """Give a machine's QEMU process `NICE` more than its parent has, until it ends."""
+    """Lower the CPU priority of the QEMU `process` by `NICE` from its parent's, for good."""
     with suppress(OSError, psutil.NoSuchProcess):
         set_nice(process.pid, os.getpriority(os.PRIO_PROCESS, process.ppid()) + NICE)
         pass_to_session(process.pid)

@@ -42,7 +42,10 @@ class Replica(NamedTuple):
 
 
 def regions_of(disk: Path, *, saved: bool = False) -> list[Region]:
-    """Return in which file of its chain each part of a disk lies. `saved` leaves out the top."""
+    """Return the regions of the qcow2 `disk`, each with the file of its chain that holds it.
+
+    `saved` leaves out the top file.
+    """
     how: list[str | Path] = ["-U", "--output=json", "-f", "qcow2", disk]
     chain = json.loads(run(["qemu-img", "info", "--backing-chain", *how], hint=SEE_LOG, logs=False))
     if saved:
@@ -79,7 +82,9 @@ def first_difference(first: Sequence[Region], second: Sequence[Region], *, size:
 
 
 def missed_writes(replicas: Mapping[str, Replica], *, size: int) -> dict[int, str]:
-    """Return by offset each page that one of two replicas may have missed, with that node or "".
+    """Return the offsets of writes that only one of two `replicas` has, with the lacking node.
+
+    These are pages that may have been missed. The node is "" if it is unknown.
 
     The node is known if it has the page as at the checkpoint. A page that is new on both was either
     missed after an earlier write, or changed in flight. Only in swap does that not matter.

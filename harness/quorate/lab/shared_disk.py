@@ -33,5 +33,5 @@ def create(file: Path, plan: Plan) -> None:
 
 
 def copy(source: Path, target: Path, *, hint: str) -> None:
-    """Copy the blocks of the disk that are in use."""
+    """Copy the shared disk `source` to `target`, without its unused blocks."""
     run(["cp", "--reflink=auto", "--sparse=auto", source, target], hint=hint)

@@ -55,17 +55,17 @@ class State:
 
     @property
     def clock(self) -> Path:
-        """The page of an emulated lab's clock. A lab under KVM has none."""
+        """The shared file with an emulated lab's clock. A lab under KVM has none."""
         return self.folder / "clock"
 
     @property
     def last_words(self) -> Path:
-        """Why the lab has ended by itself, if it has."""
+        """The file that says why the lab has ended by itself, if it has."""
         return self.folder / "ended.txt"
 
     @property
     def expiries(self) -> Path:
-        """Faults in place, each from before its injection until it is lifted."""
+        """The folder with a file for each fault, from before its injection until it is lifted."""
         return self.folder / "expiries"
 
     @property
@@ -135,7 +135,10 @@ class State:
         return self._in_turn(f"build-{name}", "builds the same cluster")
 
     def taking_over(self) -> AbstractContextManager[None]:
-        """Let one lab at a time take over a checkpoint, so that no keys change meanwhile."""
+        """Return the lock that a lab holds while it copies another lab's checkpoint.
+
+        So no keys change meanwhile.
+        """
         return self._in_turn("take-over", "takes over a checkpoint")
 
     def measuring(self) -> AbstractContextManager[None]:
