@@ -60,7 +60,7 @@ def agent_digest() -> str:
 
 
 def watched_in(topology: Topology) -> list[str]:
-    """Return the agent's last arguments: the cluster's streams of events, then its signs."""
+    """Return the node agent's arguments that say which event streams and signs to watch."""
     storage = storage_of(topology)
     wanted = {storage.name: storage.read_change, "domain": topology.by_domain}
     streams = ",".join(name for name, has in wanted.items() if has)

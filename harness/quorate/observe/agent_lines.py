@@ -44,7 +44,7 @@ class Line(NamedTuple):
 
 
 def parse(text: str) -> Line | None:
-    """Split a line into its parts. Return None if it was cut short."""
+    """Return boot id, time and fact of the agent's line `text`; None if it was cut short."""
     match = LINE.fullmatch(text.strip())
     return Line(match["boot"], float(match["at"]), match["fact"]) if match else None
 
@@ -57,7 +57,7 @@ def events(
     topology: Topology,
     monotonic: Callable[[float], float],
 ) -> Iterator[AgentEvent]:
-    """Yield the events that a line reports. A line that was cut short yields none.
+    """Yield the events in the `fact` of an agent's line; none if the line was cut short.
 
     Domains and volumes get the names of their guests. `monotonic` converts the node's
     seconds since the epoch to monotonic seconds of this machine.

@@ -67,7 +67,10 @@ class AgentLog:
                 self.sampled.add(node.name)
 
     def _weighed(self, load: NodeLoad) -> NodeLoad:
-        """Return the load with its calculation at the working rate of a clock that changes."""
+        """Return `load` with its calculation time scaled to the clock's working rate.
+
+        A clock with a fixed rate leaves it as it is.
+        """
         if not (self._speed and load.calculation_ms):
             return load
         took_ms = self._speed.hear(load.node, load.calculation_ms, at_s=load.at_s)

@@ -32,13 +32,13 @@ class Transport(Protocol):
     needs: Needs
 
     def open(self) -> None:
-        """Prepare for a test."""
+        """Prepare to receive the agents' lines for a test."""
 
     def attend(self, node: Node) -> None:
         """Keep the agent of `node` running. A second after this returns, it is called again."""
 
     def close(self) -> None:
-        """Release what the test needed."""
+        """Stop receiving the agents' lines, and release what `open` has taken."""
 
     def collect(self, node: Node) -> str:
         """Measure the node's clock again, and return the lines that may not have arrived."""

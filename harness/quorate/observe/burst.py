@@ -33,7 +33,7 @@ class Burst:
         self._end_s = self._enough_s + INJECTING.total_seconds()
 
     def fault_comes(self) -> None:
-        """Let the writers hurry until the fault takes effect."""
+        """Extend the burst of writes for the time that a fault needs to take effect."""
         self._end_s = lab_time.now_s() + INJECTING.total_seconds()
 
     def count(self, write: Write) -> None:
@@ -48,7 +48,7 @@ class Burst:
         return late or all(count >= ENOUGH for count in self._acknowledged.values())
 
     def due_s(self, write: Write) -> float:
-        """Return when the burst wants the write after this one; infinity outside the burst."""
+        """Return the lab time at which the write after `write` is due; infinity if no burst."""
         if write.problem or lab_time.now_s() >= self._end_s or self._timeline.knows(FaultStep):
             return math.inf
         enough = self._acknowledged[write.store] >= ENOUGH

@@ -51,7 +51,7 @@ class Clock:
         return moment_s
 
     def reading(self, life: Life, reader: Literal["node_agent", "journals"]) -> ClockReading:
-        """Return the measurement as an event."""
+        """Return this clock's offset as an event of the boot `life`, measured by `reader`."""
         return ClockReading(
             at_s=self.measured_s,
             **life._asdict(),
@@ -71,7 +71,7 @@ class Measured(NamedTuple):
 
 
 def measure(shell: Shell, node: Node, *, first: str = "") -> Measured:
-    """Ask a node for its time several times, and use the quickest answer.
+    """Measure the offset of the clock of `node`, by the quickest of several answers.
 
     `first` is a shell script that the node runs before, in the same process.
 
@@ -84,6 +84,7 @@ def measure(shell: Shell, node: Node, *, first: str = "") -> Measured:
     answers: list[_Answer] = []
 
     def ask_time(ask: Callable[[], str]) -> float:
+        """Ask the node once, keep its answer, and return its time since the epoch."""
         answers.append(_Answer.read(ask()))
         return answers[-1].epoch_s
 
@@ -102,7 +103,7 @@ class _Answer(NamedTuple):
 
     @classmethod
     def read(cls, line: str) -> _Answer:
-        """Parse an answer. Raises ValueError if it is not one."""
+        """Parse a node's `line` with its boot id, time and further output. Raises ValueError."""
         boot, epoch, *output = line.split()
         return cls(boot, float(epoch), " ".join(output))
 
@@ -113,7 +114,7 @@ def read_clock(ask: Callable[[], float]) -> Clock:
 
 
 def clock_of(reading: ClockReading) -> Clock:
-    """Convert an event back to a clock."""
+    """Return the clock whose offset the event `reading` has recorded."""
     return Clock(reading.offset_s, reading.uncertainty_s, reading.at_s)
 
 

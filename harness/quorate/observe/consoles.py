@@ -31,7 +31,7 @@ class Consoles(Observer):
         self._sizes: dict[str, int] = {}
 
     def start(self) -> None:
-        """Note the sizes of the files."""
+        """Note the size of each console's file, so that `collect` reads only later lines."""
         consoles = self._target.host.consoles()
         self._sizes = {machine: file.stat().st_size for machine, file in consoles.items()}
 

@@ -187,6 +187,7 @@ class FinalState(Observer):
         volume, rounds = self._target.topology.disks[guest].name, []
 
         def still_missed() -> set[tuple[int, str]]:
+            """Compare the replicas once more, and return the pages missed in every round so far."""
             rounds.append({*self._target.host.missed_writes(volume, *self._sizes()).items()})
             return set.intersection(*rounds)
 
@@ -235,6 +236,7 @@ def _last_answer[T](sentence: str, ask: Callable[[], T], wanted: Callable[[T], b
     answers: list[T] = []
 
     def again() -> T:
+        """Call `ask` once more, and keep and return its answer."""
         answers.append(ask())
         return answers[-1]
 

@@ -24,7 +24,7 @@ class Objective(Protocol):
     """Limits that a guest must meet in a test. The judge checks them."""
 
     def events_for(self, guest: str) -> Iterable[Event]:
-        """Return the events that put these limits for a guest on record."""
+        """Return the events that record this objective's limits for `guest`."""
 
 
 class GuestClient:

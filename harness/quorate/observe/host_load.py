@@ -117,7 +117,10 @@ class HostLoad(Observer):
                 last = now
 
     def _busiest(self, load: events.HostLoad) -> str:
-        """Return the name of the busiest stranger, from the second in a row of high load."""
+        """Return the name of the busiest process outside the labs if `load` is high; else "".
+
+        A name comes only from the second high load in a row.
+        """
         if load.strangers >= NAMED:
             qemus = {qemu.pid for qemu in self._qemus}
             return self._strangers.busiest(qemus.union(self._target.host.neighbours()))

@@ -29,7 +29,9 @@ class JournalEntry(NamedTuple):
 
 
 def parse(line: str, clean: Callable[[bytes], bytes]) -> JournalEntry:
-    """Parse a line. `clean` removes secrets from a message that journalctl prints as bytes.
+    """Return the journal entry in a `line` of `journalctl -o json`.
+
+    `clean` removes secrets from a message that journalctl prints as bytes.
 
     Raises:
         ValueError: the line is not an entry.
@@ -51,7 +53,7 @@ def parse(line: str, clean: Callable[[bytes], bytes]) -> JournalEntry:
 
 
 def when_sent(boot: Sequence[JournalEntry]) -> list[JournalEntry]:
-    """Return the entries of a boot, those of the kernel at the time when it wrote them.
+    """Return the journal entries of `boot`, with kernel lines dated to when they were written.
 
     Until journald runs, the kernel keeps its lines. Its clock is never corrected, so after days it
     may differ from the node's by seconds. The line that was kept for the shortest time shows by how

@@ -72,11 +72,14 @@ class Journals(Observer):
         self._begun: dict[str, Begin] = {}
 
     def start(self) -> None:
-        """Mark the beginning. A node that cannot be reached is a gap."""
+        """Write the test's mark to each node's journal. A node that does not answer is a gap."""
         self._on_each_node(self._mark_beginning)
 
     def before_erasing(self, node: Node) -> None:
-        """Read the journal of `node` now. Of its replacement, `collect` reads the last boot."""
+        """Read the journal of `node` now, before its disks are erased.
+
+        Of its replacement, `collect` reads the last boot.
+        """
         self._read(node)
         self._begun.pop(node.name, None)
 
@@ -91,6 +94,7 @@ class Journals(Observer):
         """Call `act` for all nodes at once. A node that is off or fails is noted as a gap."""
 
         def reach(node: Node) -> None:
+            """Call `act` for `node`, or note a gap if the node is off or fails."""
             try:
                 if self._target.is_off(node):
                     raise Unreachable(f"{node}: no power")
@@ -197,7 +201,10 @@ class Journals(Observer):
         ]
 
     def _since_s(self, life: Life, lines: Sequence[JournalLine]) -> float | None:
-        """Return when complete lines begin: at the mark, or at the first line of a later boot."""
+        """Return from when the journal `lines` of the boot `life` are complete; None for a gap.
+
+        That is at the test's mark, or at the first line of a later boot.
+        """
         begun = self._begun.get(life.node)
         moments = [line.at_s for line in lines]
         missing = f"the journal has nothing of boot {life.boot}"

@@ -93,12 +93,12 @@ class Observation:
 
     @property
     def services(self) -> dict[str, Terms]:
-        """The terms of each service that has a reader of its own."""
+        """What the judge must know of each service that has a reader of its own, by name."""
         return {reader.name: reader.terms for reader in self._reads.readers}
 
     @property
     def watching(self) -> dict[str, Watching]:
-        """The limits of each observer."""
+        """The longest allowed gap and the lowest rate of each observer, by its name."""
         return {observer.name: observer.watching for observer in (*self._observers, *self._power)}
 
     def opened(self, test: str, *, fail_on_new_lines: bool, risks: Sequence[Risk] = ()) -> Opened:
@@ -143,6 +143,7 @@ class Observation:
         """
 
         def verify_then_ask() -> None:
+            """Verify the cluster, and then start the observers of the guests."""
             verify()
             _side_by_side(observer.start for observer in self._of_guests)
 
@@ -248,6 +249,7 @@ def _side_by_side(acts: Iterable[Callable[[], None]], *, within_s: float | None 
     errors: dict[int, BaseException] = {}
 
     def call(number: int, act: Callable[[], None]) -> None:
+        """Call `act`, and keep its error under `number`."""
         try:
             act()
         except BaseException as error:  # noqa: BLE001  it is raised below

@@ -52,6 +52,7 @@ def observer_thread(name: str, run: Callable[[], None], timeline: Timeline) -> t
     """Return a thread for an observer. If `run` raises, the test becomes invalid."""
 
     def guarded() -> None:
+        """Call `run`, and note any error as a failure of the lab."""
         try:
             run()
         except BaseException as error:  # noqa: BLE001  any error ends the observation
@@ -79,6 +80,7 @@ def wait_while_observed[T](
     """
 
     def observe_unless_ended() -> T:
+        """Return what `observe` returns, but raise Invalid if the lab has noted a failure."""
         # `Cluster.check` notes a failure of the cluster, after which the test goes on.
         for failure in timeline.of(Failure) if timeline.knows(Failure) else ():
             if failure.blame == "lab":

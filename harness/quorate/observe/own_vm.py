@@ -49,7 +49,7 @@ UNSEEN = (
 
 
 def note_silent_vm(target: Target, timeline: Timeline) -> None:
-    """Note why the VM does not serve, if it runs."""
+    """Note a diagnosis on `timeline` if the user's own VM runs, but fails its probe."""
     vm = target.plan.own_vm
     if not vm or Capability.HOST not in target.capabilities or target.gone:
         return
@@ -81,7 +81,7 @@ def save_screen(target: Target, vm: GuestPlan) -> tuple[Node, list[Path]] | None
 
 
 def _log_of(vm: GuestPlan) -> tuple[str, str]:
-    """Return the output of `FAILED`, or else a sentence on why there is none."""
+    """Return the log of the failed units in `vm`, and a sentence on why if it was not read."""
     if not vm.login:
         return "", " With `login`, Quorate reads its failed units."
     with suppress(LabError):

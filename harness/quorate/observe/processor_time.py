@@ -100,7 +100,7 @@ class QemuTime:
         return longest_s
 
     def sample(self, at_s: float, rate: float = 1.0) -> bool:
-        """Read all files. Return False if the process has ended."""
+        """Read the process's CPU times and waits from /proc. Return False if it has ended."""
         try:
             fields = _fields(self._stat)
         except OSError:
@@ -150,7 +150,9 @@ class Strangers:
         self._used_s: dict[int, float] = {}
 
     def busiest(self, lab: Collection[int]) -> str:
-        """Return the busiest stranger's name; "" at the first reading, or if none took time.
+        """Return the name of the process outside `lab` that took most CPU since the last call.
+
+        It is "" at the first reading, or if none took time.
 
         `lab` has the ids of the lab's processes. A process that ended before the reading is missed.
         """

@@ -25,7 +25,10 @@ RUNNING = 1
 
 
 def note_stuck_boots(target: Target, timeline: Timeline) -> None:
-    """Note the state of each such guest. One that cannot be read leaves the verdict as it is."""
+    """Note the boot state of each emulated guest that was started and has not answered since.
+
+    One that cannot be read leaves the verdict as it is.
+    """
     if target.accel is not Acceleration.TCG or Capability.HOST not in target.capabilities:
         return
     for start in _unanswered_starts(timeline):
@@ -40,9 +43,10 @@ def note_stuck_boots(target: Target, timeline: Timeline) -> None:
 
 
 def boot_state(start: DomainChange, output: str) -> BootState | None:
-    """Return the state of a guest from the output of all looks, or None if one of them failed."""
+    """Return a guest's boot state from the `output` of several virsh calls; None if one failed."""
 
     def numbers(name: str) -> list[int]:
+        """Return the number in each line `name=NUMBER` of the output. `name` is a regex."""
         return [*map(int, re.findall(rf"^ *{name}=(\d+)$", output, re.MULTILINE))]
 
     registers, cpu_ns = REGISTERS.findall(output), numbers(r"cpu\.time")
