@@ -37,7 +37,7 @@ def name_nodes(nodes: dict[str, NodePlan], interfaces: dict[str, str], *, two_no
 
 
 def name_guests(guests: dict[str, GuestPlan], storage: StorageKind, *, live: bool) -> None:
-    """Give each guest its names in the stack, and its MAC address."""
+    """Fill in the resource id, domain, volume and MAC address of each of `guests`, in place."""
     for number, (name, guest) in enumerate(guests.items(), start=1):
         volume = "" if storage == "none" else name
         names = {"resource": name, "domain": name, "mac": f"52:54:00:77:ff:{number:02x}"}

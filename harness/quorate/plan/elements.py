@@ -100,7 +100,7 @@ class Volume(Named):
 
     @property
     def storage(self) -> StorageKind:
-        """The kind of storage that it belongs to."""
+        """The kind of storage that this volume belongs to."""
         return self._storage
 
 
@@ -138,7 +138,7 @@ class Guest(Named):
 
     @property
     def slower_s(self) -> int:
-        """How much longer than the lab's small guest it may take to stop or to start."""
+        """The seconds that this guest may take longer to stop or start than the lab's small one."""
         return self.restart_s if self.image else 0
 
     @property

@@ -28,7 +28,10 @@ REAL = "A copy of your image runs instead of the small VM, and no test shows a n
 
 
 def with_files(plan: dict[str, Any], file: Path) -> dict[str, Any]:
-    """Return a file's content with absolute paths, and with the size and the age of the image."""
+    """Return the content `plan` of `file` with its guests' paths made absolute.
+
+    A guest with an image also gets the size and the age of that.
+    """
     for guest in _guest_entries(plan).values():
         for key in ("image", "key", "password_file"):
             if guest.get(key) and isinstance(guest[key], str):
@@ -63,7 +66,10 @@ def with_address(raw: dict[str, Any]) -> dict[str, Any]:
 
 
 def needs(plan: Plan, vm: GuestPlan, stated: Mapping[str, object]) -> dict[str, Any]:
-    """Return the plan's keys that follow from the image of `vm`, whose own entry is `stated`."""
+    """Return the plan overlay that the image of `vm` needs, such as larger disks and nodes.
+
+    `stated` is the VM's own entry in the plan.
+    """
     from_twin = plan.twin.devices.get(vm.name, {})
     keys: dict[str, Any] = {key: from_twin[key] for key in from_twin.keys() - stated.keys()}
     implied: dict[str, Any] = {"guests": {vm.name: keys | {"services": [*vm.write] or ["http"]}}}
@@ -87,7 +93,10 @@ def needs(plan: Plan, vm: GuestPlan, stated: Mapping[str, object]) -> dict[str, 
 
 
 def gateway_of(plan: Plan, vm: GuestPlan) -> IPv4Interface:
-    """Return the address that the hypervisor takes beside the VM, in a network that has both."""
+    """Return the gateway address of `vm`, with the narrowest subnet from /24 that has both.
+
+    The hypervisor takes that address.
+    """
     subnet = IPv4Interface((vm.address, 24)).network
     if vm.address in plan.networks["lan"]:
         usual = plan.gateway("lan")

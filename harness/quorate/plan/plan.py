@@ -167,7 +167,7 @@ class Plan(Partial):
 
     @property
     def topology(self) -> Topology:
-        """What the cluster of this plan is."""
+        """The nodes, quorum, rings, fencing, volumes and guests of this plan's cluster."""
         if self._about:
             return self._about
         corosync = self.corosync
@@ -237,7 +237,7 @@ class Plan(Partial):
         return Timers.model_validate(timers | self.twin.timers.model_dump(exclude_defaults=True))
 
     def about(self, topology: Topology) -> Self:
-        """Return the plan that tests get for an existing cluster. No lab can build it.
+        """Return the plan that tests get for the existing cluster `topology`. No lab builds it.
 
         It has only what the cluster's files state. A test that reads anything else is skipped.
         """
@@ -340,7 +340,7 @@ class Plan(Partial):
         return {node.name: node.id for node in self.members}
 
     def at(self, key: str) -> Any:
-        """Return the value of a key, as `timings.kvm.patience_s`."""
+        """Return the plan's value for the dotted `key`, such as `timings.kvm.patience_s`."""
         value: Any = self
         for name in key.split("."):
             value = value[name] if isinstance(value, dict) else getattr(value, name)
@@ -363,7 +363,7 @@ class Plan(Partial):
         return segment[-2] if subnet != segment and segment[1] in subnet else segment[1]
 
     def segment(self, network: str) -> IPv4Network:
-        """Return a network as the hypervisor has it: a direct cable lies in a wider one."""
+        """Return the subnet of `network` on the hypervisor; for a direct cable, its /24."""
         subnet = self.networks[network]
         return subnet.supernet(new_prefix=24) if subnet.prefixlen >= DIRECT else subnet
 

@@ -29,7 +29,10 @@ def section[P: Partial](planned: P, name: str, stated: Stated, *, built: bool) -
 
 
 def operations_of_lab(planned: Operations, timings: Timings, stated: Stated) -> Stated:
-    """Return the longest of each operation, as a plan states it: before `timings` scale it."""
+    """Return the longest `stated` timeout or interval of each operation, before scaling.
+
+    That is how a plan states it: `timings` scale it afterwards.
+    """
     operations = {}
     for key, values in _values_in_section("operations", stated).items():
         scale = timings.agent_scale if key.endswith("_timeout_s") else timings.monitor_scale
@@ -40,7 +43,7 @@ def operations_of_lab(planned: Operations, timings: Timings, stated: Stated) -> 
 
 
 def timings_of_lab(planned: Timings, stated: Stated) -> Timings:
-    """Return the timings with the longest of each that the files state."""
+    """Return the `planned` timings, each replaced by the longest value that is `stated` for it."""
     longest = {key: max(values) for key, values in _values_in_section(TIMINGS, stated).items()}
     return planned.model_copy(update=longest)
 

@@ -43,7 +43,7 @@ class Sizes:
         return others_mib + sum(vm.memory_mib for vm in self.vms_on(node))
 
     def room_mib(self, node: NodePlan) -> int | None:
-        """Return what a data node has for VMs, as the plan states it; None if it is unknown."""
+        """Return the MiB that `node` has for VMs, as the plan states it; None if it is unknown."""
         twin = self.plan.twin
         if not twin.scale:
             return node.guests_mib
@@ -81,7 +81,7 @@ class Sizes:
         return max(GUEST_MIB, vm.memory_mib // scale) if self.are_enforced else GUEST_MIB
 
     def limit_mib(self, node: NodePlan) -> int:
-        """Return the limit of a data node's VMs: what all take, and the scaled room that is left.
+        """Return the MiB that all VMs on `node` may use: their size and the scaled spare room.
 
         It is below what they take if the node is overfull.
         """

@@ -96,7 +96,7 @@ def _why_no_key(file: Path) -> str:
 
 
 def anchored(content: dict[str, Any], file: Path) -> dict[str, Any]:
-    """Return the content of a file, with absolute paths in its `sources`."""
+    """Return the `content` of `file`, with the paths in its `sources` made absolute."""
     sources = content.get("sources")
     if not isinstance(sources, dict):
         return content

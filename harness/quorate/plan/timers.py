@@ -57,7 +57,7 @@ class Timers(StrictModel):
 
     @property
     def membership_s(self) -> float:
-        """Until Corosync has dropped a silent node, and knows whether it has quorum."""
+        """Seconds until Corosync has dropped a silent node, and knows whether it has quorum."""
         return self.token_s + self.consensus_s + self.vote_s
 
     @property
@@ -67,17 +67,17 @@ class Timers(StrictModel):
 
     @property
     def sbd_start_delay_s(self) -> int:
-        """Until the fencing of a node that has reset itself is confirmed."""
+        """Seconds until the fencing of a node that has reset itself is confirmed."""
         return ceil(self.membership_s) + self.fence_delay_s
 
     @property
     def self_reset_s(self) -> int:
-        """Until SBD has reset a node that has lost its disk."""
+        """Seconds until SBD has reset a node that has lost its disk; 0 without a watchdog."""
         return SBD_PATIENCE_S + self.watchdog_s if self.watchdog_s else 0
 
     @property
     def disconnect_s(self) -> float:
-        """Until DRBD has dropped a silent peer."""
+        """Seconds until DRBD has dropped a silent peer."""
         return 2 * self.drbd_ping_int_s + self.drbd_ping_timeout_s
 
     @property
@@ -87,7 +87,7 @@ class Timers(StrictModel):
 
     @property
     def held_writes_s(self) -> float:
-        """Until a DRBD primary writes again after the loss of its peer's node."""
+        """Seconds until a DRBD primary writes again after the loss of its peer's node."""
         fenced_s = self.membership_s + self.fence_delay_s + HANDLER_POLL_S
         return max(self.disconnect_s, fenced_s if self.holds_writes else 0)
 
@@ -98,12 +98,12 @@ class Timers(StrictModel):
 
     @property
     def lan_loss_s(self) -> float:
-        """Until Pacemaker acts on the loss of the ping target."""
+        """Seconds until Pacemaker acts on the loss of the ping target."""
         return self.ping_monitor_s + self.ping_attempts_s + self.ping_dampen_s
 
     @property
     def further_starts_s(self) -> int:
-        """How long a guest may wait for the other starts."""
+        """The seconds for which a guest's start may wait for the starts of other guests."""
         return START_S * max(0, self.starts - 1)
 
     def with_starts_of(self, changed: Timers) -> Timers:

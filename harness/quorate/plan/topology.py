@@ -132,7 +132,10 @@ class Topology(StrictModel):
 
     @property
     def disks(self) -> dict[str, Volume]:
-        """The volumes as snapshots and records name them: by each guest, or else by themselves."""
+        """Each volume by the name of each guest on it, or else by its own name.
+
+        Snapshots and records name the volumes so.
+        """
         disks = {name: guest.disk for name, guest in self.guests.items() if guest.volume}
         for volume in self.volumes.values():
             if not self.guests_on(volume):

@@ -194,7 +194,7 @@ def _file_names(*, has_drbd_9: object, has_wrapper: object) -> tuple[str, ...]:
 
 
 def plan_file(path: Path) -> Path:
-    """Return the file that `--plan` means. It may name the folder."""
+    """Return the plan's file for the value `path` of `--plan`, which may name its folder."""
     try:
         return path / PLAN if (path / PLAN).is_file() else path
     except OSError:  # the reader of the plan reports it
