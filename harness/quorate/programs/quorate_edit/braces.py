@@ -26,7 +26,7 @@ class Entry:
 
     @property
     def value(self) -> str:
-        """Without quotes. An option that has none is switched on."""
+        """The option's value without quotes; "yes" for an option that has none."""
         return " ".join(word.strip('"') for word in self.words[1:]) or "yes"
 
     def sections(self, name: str) -> list[Entry]:

@@ -62,6 +62,7 @@ def name_of(op: Any) -> str:
 
 
 def _interval(op: Any) -> str:
+    """Return the interval of the operation `op`, with each spelling of zero as "0"."""
     return re.sub(r"^0+[a-z]*$", "0", op.get("interval", "0"))
 
 

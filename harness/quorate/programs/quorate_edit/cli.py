@@ -26,7 +26,10 @@ ACTIONS = {
 
 
 def compared(edit: Edit) -> Edit:
-    """Return `edit` with its values as a node shows them: of a file the digest, not the text."""
+    """Return `edit` with values that a node can compare: a file's digest, or `present`.
+
+    A constraint is only present or not.
+    """
     if edit.kind == "file":
         return replace(edit, old=digest(edit.old), new=digest(edit.new))
     if edit.kind == "constraint":
@@ -50,6 +53,7 @@ def main() -> int:
 
 
 def _parser() -> ArgumentParser:
+    """Return the parser of the command line, with a subcommand for each kind and action."""
     setting = ArgumentParser(add_help=False)
     setting.add_argument("owner", nargs="?", default="", help="a resource, node, section or file")
     setting.add_argument("name")
@@ -73,6 +77,7 @@ def _parser() -> ArgumentParser:
 
 
 def _act(given: Namespace, folder: Folder) -> int:
+    """Do the `given` action, such as status, begin or load, and return the exit status."""
     if given.kind == "status":
         return _print_status(folder)
     if given.kind == "begin":
@@ -91,6 +96,7 @@ def _act(given: Namespace, folder: Folder) -> int:
 
 
 def _load_drbd(folder: Folder) -> None:
+    """Run `drbdadm adjust` for each running resource that the edits in `folder` concern."""
     edits = [edit for edit in folder.edits if drbd.is_for_kernel(edit)]
     resources = drbd.resources_to_adjust(edits)
     folder.note("loaded-drbd")  # also for a replica that Pacemaker starts later
@@ -100,6 +106,7 @@ def _load_drbd(folder: Folder) -> None:
 
 
 def _load_corosync(folder: Folder) -> None:
+    """Reload Corosync on all nodes, if that would load only the edits in `folder`."""
     corosync.require_loaded([edit for edit in folder.edits if edit.kind == "corosync"])
     folder.note("loaded-corosync")
     output_of("corosync-cfgtool", "-R")
@@ -107,6 +114,7 @@ def _load_corosync(folder: Folder) -> None:
 
 
 def _edit(given: Namespace, command: list[str]) -> None:
+    """Make the edit that the arguments `given` describe, and print what has happened."""
     resources = tuple(given.resources.split())
     edit = Edit(given.kind, given.owner, given.name, given.old, given.new, resources=resources)
     try:
@@ -131,11 +139,15 @@ def _change(edit: Edit, command: list[str], source: Path | None) -> str:
 
 
 def _is_unknown_to_kernel(edit: Edit) -> bool:
+    """Return whether `edit` is for a setting of the kernel that this kernel does not have."""
     return edit.kind == "kernel" and not local_path(edit.name).exists()
 
 
 def _is_done(edit: Edit) -> bool:
-    """Return whether the setting has its new value. A third one is not shown: it may be secret."""
+    """Return whether the setting of `edit` has its new value; raise `Stop` for a third value.
+
+    That value is not shown: it may be secret.
+    """
     values = node.values(edit)
     if not values <= {edit.old, edit.new}:
         both = f"neither {edit.old or 'unset'} nor {edit.new or 'unset'}"

@@ -111,6 +111,7 @@ def _variants(files: texts.Texts, edits: Sequence[Edit]) -> Iterator[texts.Texts
 
 
 def _is_loaded(files: texts.Texts, resource: str) -> bool:
+    """Return whether the kernel runs `resource` as `files` say, so `adjust` would do nothing."""
     dry_run = _drbdadm_with(files, "--dry-run", "adjust", resource)
     return dry_run.returncode == 0 and not dry_run.stdout.strip()
 
@@ -143,6 +144,7 @@ def _with_includes(files: texts.Texts, name: str, seen: set[str]) -> str:
 
 
 def _files_named_by(include: braces.Entry) -> list[str]:
+    """Return the files that match the pattern of DRBD's `include` statement, sorted."""
     if include.value.startswith("/"):
         pattern = local_path(include.value)
     else:

@@ -55,7 +55,7 @@ class Edit:
 
     @property
     def setting(self) -> tuple[object, ...]:
-        """What the edit changes."""
+        """The key that identifies the edited setting, without its old and new value."""
         return self.kind, self.owner, self.name, self.nodes, self.resources
 
     @property
@@ -68,6 +68,9 @@ class Edit:
 
 
 def digest(text: str) -> str:
-    """Return what stands for a file's text in a command; "" for an empty file."""
+    """Return a short hash of `text` that ignores the kind of white space; "" for no text.
+
+    It stands for a file's text in a command.
+    """
     words = " ".join(text.split())
     return words and hashlib.sha256(words.encode(errors="replace")).hexdigest()[:12]

@@ -39,7 +39,9 @@ class Folder:
         return [edit for edit in self.edits if host in map(_short_name, edit.nodes or [host])]
 
     def begin(self, block: str) -> None:
-        """Note that `block` runs. An undo may follow a failed step, and a step a failed undo.
+        """Note that the block of commands `block` has begun on this node.
+
+        An undo may follow a failed step, and a step a failed undo.
 
         Raises:
             Stop: an earlier block has failed on this node.
@@ -67,4 +69,5 @@ class Folder:
 
 
 def _short_name(host: str) -> str:
+    """Return the name `host` in lower case, without its domain."""
     return host.lower().partition(".")[0]

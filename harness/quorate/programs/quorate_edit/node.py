@@ -67,6 +67,7 @@ def _edit_files(edit: Edit) -> None:
 
 
 def _test_xml(draft: Path) -> None:
+    """Raise `Stop` unless the file `draft` is well-formed XML."""
     try:
         ET.parse(draft)
     except ET.ParseError as error:
@@ -74,11 +75,13 @@ def _test_xml(draft: Path) -> None:
 
 
 def _test_script(draft: Path) -> None:
+    """Raise `Stop` unless bash accepts the syntax of the file `draft`."""
     if run("bash", "-n", str(draft)).returncode:
         raise Stop("a shell would refuse the edited file, so it stays; make this fix by hand")
 
 
 def _backup_of(name: str) -> Path:
+    """Return the file that keeps the old content of the path `name`."""
     return local_path(KEPT) / name.strip("/").replace("/", "-")
 
 
@@ -107,6 +110,7 @@ def _kernel_value(edit: Edit) -> str:
 
 
 def _set_kernel(edit: Edit) -> None:
+    """Write the kernel setting of `edit` and keep the old value; without a new one, restore it."""
     backup = _backup_of(edit.name)
     if edit.new:
         replace_file(backup, _kernel_value(edit), 0o600)

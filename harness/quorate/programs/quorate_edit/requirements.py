@@ -14,7 +14,7 @@ FACTS = ("drbd", "pacemaker", "program", "node-name", "loaded")
 
 
 def require(fact: str, value: str, folder: Folder) -> None:
-    """Go on only if this node has `value` for one of `FACTS`."""
+    """Raise `Stop` unless this node has `value` for `fact`, which is one of `FACTS`."""
     if fact == "drbd":
         _require_drbd(value)
     elif fact == "pacemaker":
@@ -30,6 +30,7 @@ def require(fact: str, value: str, folder: Folder) -> None:
 
 
 def _require_drbd(major: str) -> None:
+    """Raise `Stop` unless this node has DRBD of the version `major`."""
     actual = str(drbd.major_version())
     if actual != major:
         raise Stop(
@@ -39,6 +40,7 @@ def _require_drbd(major: str) -> None:
 
 
 def _require_pacemaker(oldest: str) -> None:
+    """Raise `Stop` unless the cluster's DC runs the Pacemaker version `oldest` or a later one."""
     stated = cib.value_in(node.running_cib(), Edit("property", "", "dc-version", "", ""))
     if not stated:
         raise Stop("the CIB names no version; wait until the cluster has elected its controller")
@@ -50,17 +52,22 @@ def _require_pacemaker(oldest: str) -> None:
 
 
 def _numbers(version: str) -> list[int]:
+    """Return the first three numbers in `version`, for a comparison."""
     return [int(number) for number in re.findall(r"\d+", version)[:3]]
 
 
 def _require_program(path: str) -> None:
+    """Raise `Stop` unless `path` is an executable file."""
     program = local_path(path)
     if not (program.is_file() and os.access(program, os.X_OK)):
         raise Stop(f"DRBD could not run {path}; install it first, with mode 755")
 
 
 def _require_node_name() -> None:
-    """Compare the names letter by letter, as crm-fence-peer.sh does."""
+    """Raise `Stop` unless Pacemaker's name for this node equals `uname -n`.
+
+    The names are compared letter by letter, as crm-fence-peer.sh does.
+    """
     in_pacemaker = output_of("crm_node", "--name").strip()
     in_drbd = output_of("uname", "-n").strip()
     if in_pacemaker != in_drbd:

@@ -66,7 +66,7 @@ class _DrbdSections:
         return [*section.options(self.option)]
 
     def values(self) -> set[str]:
-        """Return the values that count for the edited resources."""
+        """Return the option's value for each edited resource, also from `common`; "" if unset."""
         values = set()
         for resource in self.edited:
             entries = self.stated_in(resource) or self.in_common
@@ -111,6 +111,7 @@ def _corosync_entries(texts: Texts, edit: Edit) -> tuple[Entry, list[Entry]]:
 
 
 def _corosync_changes(texts: Texts, edit: Edit) -> list[Change]:
+    """Return the text changes that add, replace or remove the corosync.conf option of `edit`."""
     section, entries = _corosync_entries(texts, edit)
     text, line = texts[section.file], f"{edit.name}: {edit.new}"
     if not edit.new:
@@ -128,6 +129,7 @@ def _assignments(text: str, edit: Edit) -> list[re.Match[str]]:
 
 
 def _variable_changes(texts: Texts, edit: Edit) -> list[Change]:
+    """Return the text changes that add, replace or remove the shell variable of `edit`."""
     if not texts:
         raise Stop(f"there is no {edit.owner}")
     [(file, text)] = texts.items()
@@ -156,6 +158,7 @@ def _tags(texts: Texts, edit: Edit) -> list[tuple[str, re.Match[str]]]:
 
 
 def _vm_changes(texts: Texts, edit: Edit) -> list[Change]:
+    """Return the text changes that set or remove the attribute of `edit` in a VM's XML."""
     attribute = edit.name.rpartition("/")[2]
     changes = []
     for file, tag in _tags(texts, edit):

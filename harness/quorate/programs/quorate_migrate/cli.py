@@ -18,7 +18,7 @@ def word(text: str) -> str:
 
 
 def host(name: str) -> Host:
-    """Return the host of a name. An empty one would mean this node."""
+    """Return the `Host` for the argument `name`. Refuse an empty one: it would mean this node."""
     return Host(word(name))
 
 

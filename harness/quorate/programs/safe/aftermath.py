@@ -50,7 +50,7 @@ def stopped_services(nodes: Members, result: Simulation, left: Collection[str]) 
 
 
 def with_same_members(nodes: Members, after: dict[str, list[str]], harms: list[Harm]) -> Aftermath:
-    """Return the forecast of a step that changes no membership."""
+    """Return a forecast with the placement `after` and `harms`, in which no node comes or goes."""
     is_quorate = nodes.status.find("summary/current_dc[@with_quorum='true']") is not None
     quorate = nodes.online if is_quorate else []
     return Aftermath(quorate, [], placement(nodes.status), after, harms)

@@ -43,7 +43,10 @@ def if_cut(nodes: Members, node: str, link: str) -> Aftermath:
 
 
 def can_be_fenced(nodes: Members, gone: list[str]) -> bool:
-    """Return whether the other side can fence each node in `gone`. Else it wins no race."""
+    """Return whether the remaining nodes can fence each node in `gone`.
+
+    A side that cannot do that wins no race.
+    """
     left = [node for node in nodes.online if node not in gone]
     return not [*harms_of_unfenced(nodes, gone, left)]
 

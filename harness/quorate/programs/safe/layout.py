@@ -45,7 +45,7 @@ class Layout:
         return [f"{part.get('id')}{ending}" for part in parts]
 
     def around(self, service: str) -> list[str]:
-        """Return the ids of a service's clone, group and primitive, from the outside."""
+        """Return the ids of the clone, group and primitive of `service`, the outermost first."""
         name = service.removesuffix(PROMOTED)
         return [
             resource_id

@@ -32,7 +32,7 @@ class Members:
 
     @cached_property
     def status(self) -> Element:
-        """The XML of crm_mon."""
+        """The cluster's status, as the XML of crm_mon."""
         return parse_xml(self.run(STATUS), "crm_mon")
 
     @cached_property

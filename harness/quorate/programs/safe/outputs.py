@@ -25,7 +25,7 @@ def parse_xml(text: str, program: str) -> Element:
 
 
 def pairs(element: Element, path: str = "*/nvpair") -> dict[str, str]:
-    """Return the names and values below an element of the CIB."""
+    """Return the values of the nvpairs at `path` below the CIB `element`, by their names."""
     return {pair.get("name", ""): pair.get("value", "") for pair in element.iterfind(path)}
 
 

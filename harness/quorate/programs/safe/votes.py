@@ -27,7 +27,10 @@ def lack_of_quorum(nodes: Members, gone: Collection[str], step: str) -> str:
 
 
 def _qnetd_among(nodes: Members, gone: Collection[str], step: str) -> str:
-    """Return the machine with qnetd, if it goes with these nodes. VMs move before a `stop`."""
+    """Return the node among `gone` that runs qnetd, or "a VM of NODE"; "" if qnetd stays.
+
+    VMs move before a `stop`.
+    """
     for node in gone:
         if nodes.runs_qnetd(node):
             return node
