@@ -31,7 +31,9 @@ def home_of(working_folder: Path, tests_folder: Path) -> Path:
 
 
 def ini_of(project: Path, comments: str = "") -> configparser.ConfigParser:
-    """Return a project's pytest.ini. After a blank, each of `comments` ends a value's line.
+    """Return the parsed pytest.ini of `project`.
+
+    After a blank, each of the characters `comments` ends a value's line.
 
     Raises:
         InputError: the file has a mistake.

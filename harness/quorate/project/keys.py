@@ -75,6 +75,7 @@ def _check_key(section: str, key: str) -> None:
 
 
 def _shell_words(ini: ConfigParser, key: str) -> list[str]:
+    """Return the value of `key` in the pytest section of `ini`, split as a shell does."""
     try:
         return shlex.split(ini.get("pytest", key, fallback=""))
     except ValueError as error:
@@ -82,6 +83,7 @@ def _shell_words(ini: ConfigParser, key: str) -> list[str]:
 
 
 def _split_names(words: list[str]) -> list[str]:
+    """Return the names in `words`, which commas or spaces separate."""
     return " ".join(words).replace(",", " ").split()
 
 
@@ -91,6 +93,7 @@ def _split_files(word: str, project: Path) -> list[str]:
 
 
 def _parse_hosts(words: list[str]) -> list[str]:
+    """Return the hosts in the `words` of quorate_nodes. Raises ValueError for anything else."""
     hosts = _split_names(words)
     if not all(map(HOST.fullmatch, hosts)):
         way_out = "for example `root@node1 root@node2`; options of ssh belong in quorate_ssh"
@@ -99,6 +102,7 @@ def _parse_hosts(words: list[str]) -> list[str]:
 
 
 def _parse_ssh(words: list[str]) -> list[str]:
+    """Return the `words` of quorate_ssh. Raises ValueError unless the first one is a program."""
     if words and (words[0].startswith("-") or " -" in words[0]):
         way_out = "for example `ssh -p 2222`, without quotes around the whole"
         raise ValueError(f"quorate_ssh: write the program and then its options, {way_out}")
@@ -106,6 +110,7 @@ def _parse_ssh(words: list[str]) -> list[str]:
 
 
 def _parse_boolean(key: str, words: list[str]) -> bool:
+    """Return the boolean in the `words` of `key`; False without any. Raises ValueError."""
     value = ConfigParser.BOOLEAN_STATES.get(" ".join(words).lower() or "no")
     if value is None:
         raise ValueError(f"{key}: write true or false")

@@ -24,12 +24,12 @@ class Launch(NamedTuple):
 
     @property
     def reports(self) -> Path:
-        """The folder of its runs."""
+        """The folder in which pytest will store its runs."""
         return self.home / "reports"
 
 
 def launch(words: Sequence[str]) -> Launch:
-    """Return how to start pytest with the user's tests and options."""
+    """Return pytest's arguments and the project's folder for the user's command line `words`."""
     options = parse_options(words)
     tests = [*_named_tests(options.others)] or [Path.cwd()]
     home = home_of(Path.cwd(), Path(os.path.commonpath(tests)))
@@ -47,7 +47,10 @@ def _named_tests(words: Sequence[str]) -> Iterator[Path]:
 
 
 def lab_defaults() -> dict[str, object]:
-    """Return the project's lab and plan, by the parameters of `quorate up` and its neighbours."""
+    """Return the lab and plan options of the project's pytest.ini, as defaults for commands.
+
+    The keys are the parameters of `quorate up` and its neighbours.
+    """
     values = options_of(project_at(Path.cwd())).values
     single = {"plan": "plan", "lab": "lab", "lab-dir": "lab_dir"}
     repeated = {"profile": "profile", "set": "setting"}

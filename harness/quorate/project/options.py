@@ -34,7 +34,7 @@ class Options(NamedTuple):
 
     @property
     def words(self) -> list[str]:
-        """All of it, with `--plan=FILE` for `--plan FILE`.
+        """The whole command line, with `--plan=FILE` in the place of `--plan FILE`.
 
         pytest looks for its pytest.ini before it knows our options, and takes files for tests.
         """
@@ -60,7 +60,7 @@ class _AppendOption(argparse.Action):
 
 
 def parse_options(words: Iterable[str]) -> Options:
-    """Return `words` as our options and all others.
+    """Split the command line `words` into Quorate's options and all other words.
 
     Raises:
         InputError: one of our options lacks its value.

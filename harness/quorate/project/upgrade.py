@@ -54,6 +54,7 @@ def _replace(file: Path, source: Path, backup: Path) -> None:
 
 
 def _copy(source: Path, file: Path) -> None:
+    """Copy `source` to `file` with its mode, and make any missing folders."""
     file.parent.mkdir(parents=True, exist_ok=True)
     write_bytes(file, source.read_bytes())
     shutil.copymode(source, file)
