@@ -31,7 +31,7 @@ def included_tests(items: Sequence[pytest.Item]) -> dict[str, tuple[str, ...]]:
 
 
 def _is_case(item: pytest.Item, function_id: str, parameters: dict[str, Any]) -> bool:
-    """Return whether `item` is a case of a test function, and `parameters` has all of its own."""
+    """Return whether `item` runs the test `function_id` with a subset of `parameters`."""
     if item.nodeid.partition("[")[0] != function_id:
         return False
     return _parameters_of(item).items() <= parameters.items()

@@ -58,6 +58,7 @@ def _without_unused_fixtures(conftest: ast.Module, used: Collection[str]) -> ast
     """Return `conftest` without each plain `@pytest.fixture` whose name is not in `used`."""
 
     def is_unused(statement: ast.stmt) -> bool:
+        """Return whether `statement` defines a plain fixture whose name is not used."""
         if not isinstance(statement, ast.FunctionDef) or statement.name in used:
             return False
         decorators = [ast.unparse(decorator) for decorator in statement.decorator_list]
@@ -72,6 +73,7 @@ def _digest_of_code(module: ast.Module) -> str:
 
 
 def _digest_of_data(file: Path) -> str:
+    """Return the SHA-256 of `file`; for a large one, its size and time of change."""
     try:
         status = file.stat()
         if status.st_size > LARGEST_READ:

@@ -41,7 +41,10 @@ ENDINGS = (AssertionError, pytest.fail.Exception, pytest.skip.Exception)
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtestloop(session: pytest.Session) -> Generator[None, object, object]:
-    """Work the keys out before the first test, while the files are those that pytest has read."""
+    """In a gate or a night, register the plugin that stores each test's result file.
+
+    It works the keys out before the first test, while the files are those that pytest has read.
+    """
     config = session.config
     if RUN in config.stash and config.getoption(KEY, None) and not settings(config).inventory:
         config.pluginmanager.register(_ResultFiles(session))
@@ -69,7 +72,10 @@ class _ResultFiles:
         self._has_mistake = error is not None and not error.errisinstance(ENDINGS)
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        """Note how a phase has ended. After the first one, the lab has its packages."""
+        """Store the outcome of the phase in `report` in the test's result file.
+
+        After the first phase, the lab has its packages.
+        """
         if report.nodeid not in self._items:  # the controller of pytest-xdist has no tests
             return
         file = self._file or ResultFile(
@@ -94,10 +100,12 @@ class _ResultFiles:
         self._file = None
 
     def _folder_with_record(self, file: ResultFile) -> Path:
+        """Return the folder of the test whose record the result `file` rests on."""
         folder = folder_of(self._items[file.test])
         return folder.with_name(test_file.folder_name(file.observed_test))
 
     def _packages(self) -> str:
+        """Return the digest of the nodes' package versions, or "" if they are not known."""
         both_sides = sides(self._config)
         if not has_moving_packages(both_sides):
             return packages_digest(settings(self._config).state, both_sides)
@@ -105,6 +113,7 @@ class _ResultFiles:
         return versions_digest(versions.tested) if versions else ""
 
     def _store(self, file: ResultFile) -> None:
+        """Write the result `file` and the test's description to the test's folder."""
         self._file = file
         with suppress(LabError, OSError):  # the disk is full, and the end of the run says so
             folder = folder_of(self._items[file.test])

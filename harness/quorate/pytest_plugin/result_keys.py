@@ -49,7 +49,10 @@ def conditions_digest(settings: Settings, sides: Sides) -> str:
 
 
 def _cluster(sides: Sides) -> list[object]:
-    """Return what makes the tested cluster. A twin is the same under any name, on either side."""
+    """Return the values that identify the tested cluster, for the digest of its results.
+
+    A twin is the same under any name, on either side.
+    """
     plan = sides.changed.model_copy(update={"node_image": ""})  # `packages_digest` has the image
     clock_rate = plan.clock_rate if "clock_rate" in plan.model_fields_set else None
     applied = [
@@ -62,7 +65,10 @@ def _cluster(sides: Sides) -> list[object]:
 
 
 def _limits(settings: Settings, sides: Sides) -> list[object]:
-    """Return the limits in force. One that a person has written is held more strictly."""
+    """Return the limits in force for the digest, and the file's bytes if a person wrote it.
+
+    A limit that a person has written is held more strictly.
+    """
     file = settings.objectives
     is_derived = file.resolve() == DEFAULT.resolve() or writer_of(file) == "twin"
     return [in_force(file, sides.timers), "" if is_derived else file.read_bytes().hex()]
@@ -104,4 +110,5 @@ def _folder_digest(folder: Path) -> str:
 
 
 def _digest(*parts: object) -> str:
+    """Return a digest of `parts`, which must be values of JSON."""
     return hashlib.sha256(json.dumps(parts, sort_keys=True).encode()).hexdigest()[:32]

@@ -161,7 +161,10 @@ def _read_risks(config: pytest.Config, plan: Plan) -> list[Risk]:
 
 
 def _is_shipped_plan(config: pytest.Config) -> bool:
-    """Return whether `--plan` means the reference. An earlier night's copy of a plan is as that."""
+    """Return whether `--plan` is missing or names the shipped reference plan.
+
+    An earlier night's copy of a plan is as that.
+    """
     given: str | None = config.getoption(destination("plan"), None)
     name = given or os.environ.get(VARIABLES["plan"]) or DEFAULTS["plan"]
     return plan_file(given_path(name)) == given_path(DEFAULTS["plan"])

@@ -112,7 +112,7 @@ class SshController:
 
     @pytest.hookimpl(trylast=True)
     def pytest_testnodedown(self, node: Any, error: object) -> None:
-        """Remember a machine that is free, because it may have to take a lost worker's tests."""
+        """Remember that the worker `node` has finished, so that it can take a lost one's tests."""
         if error is None and not node.workeroutput["shouldfail"]:
             self._free_workers.append(node)
             if self._losses and not self._session.shouldstop:

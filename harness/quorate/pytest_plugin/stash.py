@@ -35,7 +35,7 @@ class Observed(Protocol):
 
     @property
     def real_time(self) -> timedelta:
-        """Time from the settled cluster to the recovered one."""
+        """The real time from the settled cluster to the recovered one."""
 
     @property
     def tolerance(self) -> str:

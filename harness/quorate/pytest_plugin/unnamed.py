@@ -12,7 +12,7 @@ from quorate.pytest_plugin.use import COLLECTED, RECORDED, our_fixtures
 
 
 def unnamed(named: Sequence[pytest.Item]) -> list[pytest.Item]:
-    """Return the tests that a run of the `named` ones could have named too.
+    """Return the related tests that a run of the `named` ones has not collected.
 
     They are the other tests of the same files, and of all suites if one suite was named.
     """

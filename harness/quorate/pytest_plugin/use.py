@@ -66,7 +66,10 @@ def _conftests(config: pytest.Config) -> set[Path]:
 
 
 def has_asked(session: pytest.Session) -> bool:
-    """Return whether the project wants Quorate's fixtures, and has not just lost its own."""
+    """Return whether anything in `session` shows that the project means to use Quorate.
+
+    A project that has just lost a fixture of its own does not.
+    """
     config = session.config
     if is_named(config):
         return True

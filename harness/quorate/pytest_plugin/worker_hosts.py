@@ -116,7 +116,10 @@ def split_arguments(config: pytest.Config, home: Path) -> tuple[list[str], list[
 
 
 def variables(home: Path) -> Iterator[tuple[str, str]]:
-    """Yield the variables that say what is tested. SSH passes none on."""
+    """Yield name and value of each environment variable of Quorate that a worker needs.
+
+    They say what is tested. SSH passes none on.
+    """
     for name, variable in VARIABLES.items():
         if name not in OF_THE_MACHINE and (value := os.environ.get(variable)):
             yield variable, _relative_to_project(value, Path.cwd(), home)

@@ -45,13 +45,13 @@ class Controller:
 
     @pytest.hookimpl(optionalhook=True)
     def pytest_xdist_node_collection_finished(self, node: Any) -> None:
-        """Prepare the report, before the first test begins."""
+        """Open the run's report when the worker `node` has collected, before the first test."""
         if self.folder.is_dir():
             self._begin(node.config, self.folder)
 
     @pytest.hookimpl(optionalhook=True)
     def pytest_testnodedown(self, node: Any) -> None:
-        """Take over the report of a worker. One that crashed has none."""
+        """Merge the facts and exit status of the ended worker `node`. A crashed one has none."""
         if text := getattr(node, "workeroutput", {}).get(REPORT):
             from quorate.pytest_plugin.stash import BEGAN
             from quorate.runs.run_folder import milestones
