@@ -47,11 +47,14 @@ class ServiceClient:
         return self._ask(lambda client: client.read_all(), READING)
 
     def keep_open(self) -> None:
-        """Open something before the fault; see `GuestService.keep_open`."""
+        """Let the service open a connection or file that stays open during the fault.
+
+        See `GuestService.keep_open`.
+        """
         self._ask(lambda client: client.keep_open(), READING)
 
     def remark(self) -> str:
-        """Return what became of what `keep_open` opened."""
+        """Return a sentence on what became of the connection or file that `keep_open` opened."""
         return self._ask(lambda client: client.remark(), READING)
 
     def close(self) -> None:

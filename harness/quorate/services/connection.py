@@ -36,7 +36,7 @@ class RefusedError(Exception):
 
 
 def address_of(guest: Guest) -> str:
-    """Return a guest's address for a request of this thread.
+    """Return the address of `guest`, but for the user's own VM only inside the lab's network.
 
     Raises:
         LabError: it is the user's own VM, and outside a lab that address leads to production.
@@ -118,7 +118,9 @@ def _exchange(connection: socket.socket, message: bytes, deadline_s: float) -> b
 
 
 def raise_if_ours(error: BaseException) -> None:
-    """Raise if this machine could not send a request. The guest did not fail to answer then.
+    """Raise LabError if the cause of `error` is that this machine could not send a request.
+
+    The guest did not fail to answer then.
 
     Raises:
         LabError: names what this machine lacks.

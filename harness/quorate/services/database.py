@@ -25,7 +25,7 @@ class Cursor(Protocol):
     """The part of Python's database API that both libraries have."""
 
     def execute(self, statement: str, values: Sequence[str], /) -> object:
-        """Run a statement."""
+        """Run the SQL `statement` with the parameters `values`."""
 
     def fetchall(self) -> Sequence[Sequence[str]]:
         """Return the rows of the last statement."""

@@ -19,12 +19,12 @@ class File(Store):
     kind, port, part = "file", 7007, "etc/services.d/file.1"
 
     def write(self, entry: str) -> None:
-        """Append a line. The answer does not tell how many there are."""
+        """Append `entry` to the guest's file as a line. The answer has no count of lines."""
         line = f"{entry}\n".encode()
         self._connection.ask(line, re.compile(re.escape(line)))
 
     def read_all(self) -> list[str]:
-        """Return the lines."""
+        """Download the guest's file, and return its lines."""
         try:
             url = f"http://{self._address}/records"
             reply = httpx.get(url, timeout=lab_time.machine_s(READING)).raise_for_status()

@@ -68,7 +68,10 @@ class GuestService(ABC):
 
     @classmethod
     def terms(cls) -> Terms:
-        """Return what the judge must know of this service."""
+        """Return this service's timeout and period, and whether it keeps order or duplicates.
+
+        The judge must know those.
+        """
         return Terms(
             timeout_s=cls.timeout.total_seconds(),
             period_s=cls.period.total_seconds(),

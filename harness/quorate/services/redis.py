@@ -22,7 +22,7 @@ class Redis(Store):
     kind, port, part = "redis", 6379, "etc/redis/redis.conf"
 
     def write(self, entry: str) -> int:
-        """Append an entry. redis answers with the length of its list.
+        """Append `entry` to the list in redis, and return the list's new length.
 
         redis's own client is not used. It sends greetings first, and each may take as long as the
         write, so that the time of sending would not be known.
@@ -32,7 +32,7 @@ class Redis(Store):
         return int(self._connection.ask(message, re.compile(rb":(\d+)\r\n"))[1])
 
     def read_all(self) -> list[str]:
-        """Return the list."""
+        """Return all entries of the list in redis."""
         patience_s = lab_time.machine_s(READING)
         client: redis.Redis = redis.Redis(
             host=self._address,

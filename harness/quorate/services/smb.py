@@ -54,7 +54,10 @@ class Smb(GuestService):
 
     @cached_property
     def _login(self) -> dict[str, Any]:
-        """Arguments for each call of the library. Without them, all clients share a connection."""
+        """The login and this client's own connection cache, as arguments for the SMB library.
+
+        Without them, all clients share a connection.
+        """
         connections: dict[str, Any] = {}
 
         def disconnect() -> None:
