@@ -102,14 +102,17 @@ def was_found(change: ReplicaChange) -> bool:
 
 
 def writers(change: ReplicaChange) -> dict[str, bool]:
-    """Return the side whose role `change` reports, with whether it may write from then on."""
+    """Return `{side: is primary}` for the replica whose role `change` reports; else {}."""
     if change.what not in ROLES or "role" not in change.states:
         return {}
     return {_side_key(ROLES[change.what], change): change.states["role"] == "Primary"}
 
 
 def guards(change: ReplicaChange) -> dict[str, bool]:
-    """Return whether the replica is connected, or holds its writes, if `change` reports that."""
+    """Return `{HOLDING: ...}` if `change` reports on held writes, `{CONNECTED: ...}` or {}.
+
+    The value says whether the replica holds its writes, or is connected.
+    """
     if "suspended" in change.states:
         return {HOLDING: change.states["suspended"] != "no"}
     if "connection" in change.states:
@@ -118,7 +121,7 @@ def guards(change: ReplicaChange) -> dict[str, bool]:
 
 
 def disks(change: ReplicaChange) -> dict[str, bool | None]:
-    """Return the side whose disk `change` reports, with whether it is up to date; None if gone."""
+    """Return `{side: is up to date}` for the disk that `change` reports; None for a removed one."""
     if change.what not in DISKS:
         return {}
     side, key = DISKS[change.what]

@@ -27,7 +27,10 @@ def device_of(volume: Volume) -> str:
 
 
 def read_volumes(text: str, volumes: Mapping[str, Volume]) -> dict[str, Replica]:
-    """Parse the survey. A volume that the node has lost is left out."""
+    """Return each of `volumes` that the survey's `text` lists, as attached.
+
+    A volume that the node has lost is left out.
+    """
     seen = text.splitlines()
     return {name: ATTACHED for name, volume in volumes.items() if volume.name in seen}
 
