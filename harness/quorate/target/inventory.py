@@ -110,7 +110,10 @@ def load_inventory(file: Path) -> Inventory:
 
 
 def _read(file: Path) -> _File:
-    """Read the file. One without any of our keys is another tool's, such as that of Ansible."""
+    """Return the content of the inventory `file`. Raises InputError if it is another tool's.
+
+    One without any of our keys is taken for that, as one of Ansible.
+    """
     own_key = rf"""\b(node|{"|".join(_File.model_fields)})["']?\s*:(?!\w)"""
     with suppress(NotPlain):  # `read` says why
         if (text := read_text(file)).strip() and not re.search(own_key, text):
@@ -146,6 +149,7 @@ def _existing(folder: Path, name: str) -> Path | None:
 
 
 def _mistakes(content: _File) -> Iterator[str]:
+    """Yield each wrong name, repeated address, wrong probe or missing service in `content`."""
     for key, names in (("nodes", content.nodes), ("services", content.services)):
         for name in (name for name in names if not re.fullmatch(NAME, name)):
             yield f"{key}.{cut(name)}: write the name that crm_mon shows"

@@ -59,10 +59,10 @@ class BaseShell(ABC):
 
     @abstractmethod
     def run(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> Result:
-        """See `SshShell.run`."""
+        """Run `command` as root on `node`, and return its result, whatever its exit code."""
 
     def check(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> str:
-        """Run a command that must succeed, and return its standard output.
+        """Run `command`, which must succeed, as root on `node`, and return its standard output.
 
         Raises:
             ShellError: names the node, the command, its exit code and its last line of output.
@@ -139,7 +139,9 @@ class SshShell(BaseShell):
     def dialog(
         self, node: Node, command: str, *, deadline: timedelta = CONNECT_DEADLINE
     ) -> Iterator[Callable[[], str]]:
-        """Start a command that answers each line with a line. A request costs no new process.
+        """Start `command` on `node`; yield a function that sends a line and returns the answer.
+
+        The command answers each line with a line, so a request costs no new process.
 
         Example:
             with shell.dialog(node, "while read -r _; do echo $EPOCHREALTIME; done") as ask:
@@ -157,6 +159,7 @@ class SshShell(BaseShell):
             lines = channel.makefile("r")
 
             def ask() -> str:
+                """Send an empty line to the command, and return the line that it answers."""
                 with self._reachable(node, command), _closed_after(connection, deadline):
                     channel.sendall(b"\n")
                     return _complete_line(str(lines.readline()))
@@ -167,6 +170,7 @@ class SshShell(BaseShell):
 
     @contextmanager
     def _reachable(self, node: Node, command: str) -> Iterator[None]:
+        """Turn an SSH error in the body into Unreachable, and drop the connection to `node`."""
         try:
             yield
         except (OSError, EOFError, SSHException) as error:
@@ -175,7 +179,7 @@ class SshShell(BaseShell):
             raise Unreachable(f"{node}: `{shortened(command)}` does not answer ({why})") from None
 
     def put(self, node: Node, path: str, content: str | bytes, *, mode: int = 0o644) -> None:
-        """Write a file on a node. The mode is set before the content is written.
+        """Write `content` to the file `path` on `node`, after giving the file its `mode`.
 
         Raises:
             Unreachable: as `run`.
@@ -245,10 +249,14 @@ class SshShell(BaseShell):
 
 
 def _open_in_lab_time(connection: Connection) -> None:
-    """Open a connection to a node of a lab. With its clock, fabric's own limits end too late."""
+    """Open `connection` to a lab's node, with timeouts that count in the lab's time.
+
+    With the lab's clock, fabric's own limits end too late.
+    """
     wire = deadlines.connect(connection.host, connection.port, CONNECT_DEADLINE)
 
     def cut() -> None:
+        """Shut the socket down, so that a login that hangs ends."""
         with suppress(OSError):  # it has ended already
             wire.shutdown(socket.SHUT_RDWR)
 
@@ -262,7 +270,7 @@ def _open_in_lab_time(connection: Connection) -> None:
 def _closed_after(
     connection: Connection, limit: timedelta
 ) -> AbstractContextManager[threading.Event]:
-    """Close the connection if the body takes longer.
+    """Return a context that closes `connection` if its body takes longer than `limit`.
 
     paramiko waits without a limit until a node confirms that a command or a transfer begins. A node
     that loses its power at that moment never does.

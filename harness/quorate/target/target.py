@@ -37,24 +37,30 @@ class Shell(Protocol):
     """Root access to all nodes."""
 
     def run(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> Result:
-        """See `SshShell.run`."""
+        """Run `command` as root on `node`, and return its result, whatever its exit code.
+
+        Raises Unreachable if there was no connection, it broke, or `deadline` passed.
+        """
 
     def check(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> str:
-        """See `SshShell.check`."""
+        """Run `command`, which must succeed, as root on `node`, and return its standard output."""
 
     def dialog(
         self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE
     ) -> AbstractContextManager[Callable[[], str]]:
-        """See `SshShell.dialog`."""
+        """Start `command` on `node`; yield a function that sends a line and returns the answer.
+
+        `SshShell.dialog` has an example.
+        """
 
     def put(self, node: Node, path: str, content: str | bytes, *, mode: int = 0o644) -> None:
-        """See `SshShell.put`."""
+        """Write `content` to the file `path` on `node`, after giving the file its `mode`."""
 
     def each[T](self, nodes: Iterable[Node], act: Callable[[Node], T]) -> dict[str, T]:
-        """See `SshShell.each`."""
+        """Call `act` for all `nodes` in parallel, and return the results by the node's name."""
 
     def forget(self, node: Node) -> None:
-        """See `SshShell.forget`."""
+        """Drop the connection to `node`, because the node was lost or restored."""
 
 
 class Power(Protocol):
@@ -122,14 +128,14 @@ class Baseline(Protocol):
         """Whether the nodes are as they were saved: none has got a command since `begin_test`."""
 
     def begin_test(self) -> None:
-        """Return the whole target to it.
+        """Return the whole target to the state from which every test starts.
 
         Raises:
             LabError: the target cannot return.
         """
 
     def distrust(self, why: str) -> None:
-        """Note that the cluster does not settle from it."""
+        """Note `why` the cluster does not settle when it starts from this baseline."""
 
     def freeze(self, name: str) -> None:
         """Save the present state of the target for inspection, then restore the target.
@@ -166,7 +172,7 @@ class Host(Protocol):
         """Return the file with the output of a guest on a node."""
 
     def end_boot_delay(self, node: Node) -> None:
-        """Let a node go on at once if it waits for `boot_delay_s` now."""
+        """Let `node` continue its boot at once if it is waiting for `boot_delay_s`."""
 
     def compare_copies(self, sizes_mib: Mapping[str, int] | None = None) -> dict[str, int | None]:
         """Compare both copies of each volume, by default with the sizes of the plan.
@@ -210,7 +216,7 @@ class Target(Protocol):
 
     @property
     def topology(self) -> Topology:
-        """What the cluster is."""
+        """The cluster's nodes, votes, rings, volumes and guests."""
 
     @property
     def earlier_fencings(self) -> Collection[Fencing]:
@@ -226,7 +232,7 @@ class Target(Protocol):
 
     @property
     def timings(self) -> Timings:
-        """The cluster's timings with that acceleration."""
+        """The cluster's timings for the acceleration `accel`, KVM or emulation."""
 
     @property
     def folder(self) -> Path:
@@ -263,7 +269,7 @@ class Target(Protocol):
         """Return the text without the target's secrets."""
 
     def run_later(self, command: Sequence[str], *, after: timedelta) -> Job:
-        """Run a command of `quorate` on this target after that time.
+        """Start a process that runs `quorate` with the words `command` here, `after` a delay.
 
         The process outlives the harness and ends with the target.
         """

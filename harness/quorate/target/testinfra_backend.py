@@ -61,5 +61,6 @@ def host_of_vm(vm: GuestPlan) -> Host:
 
 
 def _host(backend: ShellBackend) -> Host:
+    """Return a testinfra host object that runs its commands through `backend`."""
     backend.set_host(host := Host(backend))
     return host

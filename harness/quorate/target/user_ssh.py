@@ -63,7 +63,7 @@ class Session:
         self._unread = b""
 
     def send(self, text: str) -> None:
-        """Write to the command. If it has ended, `line` says so."""
+        """Write `text` to the command's input. If the command has ended, `line` reports that."""
         assert self.process.stdin
         with suppress(BrokenPipeError):
             self.process.stdin.write(text.encode())
@@ -83,7 +83,7 @@ class Session:
         return line.decode(errors="replace").strip()
 
     def skip_greeting(self, within: timedelta) -> None:
-        """Read what the login prints."""
+        """Discard what the login prints, up to the line that marks the command's beginning."""
         while not self.line(within).endswith(BEGIN):
             pass
 
@@ -128,7 +128,7 @@ class UserSsh(BaseShell):
         return f"printf %s {shlex.quote(command)} | {shlex.join(login)} bash"  # for any login shell
 
     def run(self, node: Node, command: str, *, deadline: timedelta = DEFAULT_DEADLINE) -> Result:
-        """See `SshShell.run`."""
+        """Run `command` as root on `node`, and return its result, whatever its exit code."""
         try:
             done = subprocess.run(
                 self._connected(node.name),
@@ -152,7 +152,9 @@ class UserSsh(BaseShell):
 
     @contextmanager
     def session(self, node: Node, command: str) -> Iterator[Session]:
-        """Start a command. Its input ends with the context, and with Quorate.
+        """Start `command` on `node`, and yield the session that reads and writes its lines.
+
+        Its input ends with the context, and with Quorate.
 
         Raises:
             Unreachable: also if the body waits for a line in vain.
@@ -169,30 +171,34 @@ class UserSsh(BaseShell):
     def dialog(
         self, node: Node, command: str, *, deadline: timedelta = CONNECT_DEADLINE
     ) -> Iterator[Callable[[], str]]:
-        """See `SshShell.dialog`."""
+        """Start `command` on `node`; yield a function that sends a line and returns the answer."""
         with self.session(node, command) as session:
 
             def ask() -> str:
+                """Send an empty line to the command, and return the line that it answers."""
                 session.send("\n")
                 return session.line(deadline)
 
             yield ask
 
     def put(self, node: Node, path: str, content: str | bytes, *, mode: int = 0o644) -> None:
-        """See `SshShell.put`."""
+        """Write `content` to the file `path` on `node`, after giving the file its `mode`."""
         data = base64.b64encode(content.encode() if isinstance(content, str) else content).decode()
         file, folder = shlex.quote(path), shlex.quote(str(PurePosixPath(path).parent))
         create = f"mkdir -p {folder} && install -m {mode:o} /dev/null {file}"
         self.check(node, f"{create} && base64 --decode > {file} <<< '{data}'")
 
     def forget(self, node: Node) -> None:
-        """See `SshShell.forget`."""
+        """Drop the connection to `node`, because the node was lost or restored."""
         if connection := self._connections.get(node.name):
             connection.master.process.kill()
             connection.master.process.wait()
 
     def _connected(self, node: str) -> list[str]:
-        """Callers share one attempt. Otherwise each would wait for all others on a lost node."""
+        """Return the ssh command that opens a root shell on `node`, after connecting if needed.
+
+        Callers share one attempt. Otherwise each would wait for all others on a lost node.
+        """
         waits = self._locks[node].locked()
         with self._locks[node]:
             known = self._connections.get(node)
@@ -206,6 +212,7 @@ class UserSsh(BaseShell):
             return self._connections[node].command
 
     def _connect(self, node: str) -> _Connection:
+        """Start ssh's master connection to `node`, and return it. Raises Unreachable."""
         if not shutil.which("ssh"):
             raise LabError("ssh is not installed; type: sudo apt-get install openssh-client")
         shared = ["ssh", "-T", "-S", f"{self._sockets}/{uuid.uuid4().hex[:8]}"]
@@ -228,15 +235,18 @@ class UserSsh(BaseShell):
 
 
 def _timeouts() -> Iterator[str]:
+    """Yield ssh's options for the connect timeout and keepalives, scaled to the lab's clock."""
     yield f"ConnectTimeout={lab_time.machine_s(2 * KEEPALIVE):.0f}"
     yield f"ServerAliveInterval={lab_time.machine_s(KEEPALIVE):.0f}"
 
 
 def _last_line(text: str) -> str:
+    """Return the last line of ssh's error `text`, or "timeout" if it is empty."""
     return text.strip().rpartition("\n")[2] or "timeout"
 
 
 def _close(connections: dict[str, _Connection], sockets: str) -> None:
+    """Close all `connections`, and delete the folder `sockets` with their control sockets."""
     while connections:
         connections.popitem()[1].master.close()
     shutil.rmtree(sockets, ignore_errors=True)

@@ -16,7 +16,9 @@ DEADLINE = timedelta(minutes=1)
 def run_in(
     vm: GuestPlan, script: str, *words: str, anew: bool = True, deadline: timedelta = DEADLINE
 ) -> Result:
-    """Run a script for sh as root. It gets its own text as $0, so no file of it is needed.
+    """Run the sh `script` with the arguments `words` as root in `vm`, and return its result.
+
+    The script gets its own text as $0, so no file of it is needed.
 
     Without `anew`, it uses the last login: a VM without free memory hardly completes another.
 
@@ -33,4 +35,5 @@ def run_in(
 
 @cache
 def _shell(user: str, key: str) -> SshShell:
+    """Return the shell that logs in as `user` with the private key in the file `key`."""
     return SshShell(Path(key), reads_ssh_config=False, user=user)
