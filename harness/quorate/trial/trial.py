@@ -92,7 +92,7 @@ class Trial:
 
     @property
     def real_time(self) -> timedelta:
-        """`cluster_time` by this machine's clock."""
+        """The test's own time, `cluster_time`, measured by this machine's clock."""
         record = self._timeline.record()
         until_s = record.settled_s + self.cluster_time.total_seconds()
         return timedelta(seconds=real_s(record, record.settled_s, until_s))
@@ -128,7 +128,7 @@ class Trial:
         self._observation.before_erasing(node)
 
     def passed(self) -> None:
-        """End the observation after a body that passed, then judge.
+        """Wait until the guests serve after a test body that passed, and judge the record.
 
         The promise is kept, so nothing else is awaited: only that each guest serves, because lost
         writes are found in its stores. The return of a node is a promise of its own.
@@ -274,7 +274,10 @@ class Trial:
         shutil.rmtree(self.folder, ignore_errors=True)
 
     def _let_guests_boot(self) -> None:
-        """Wait for each guest that runs and does not answer yet, or its outage seems endless."""
+        """Wait until each running guest that is still silent answers, but raise nothing.
+
+        Otherwise its outage would seem endless.
+        """
         status = self._cluster.last_seen
         answers = {read.guest: read.answered_s for read in self._timeline.of(Read)}
         booting = [name for name in self.clients if status.running(name) and not answers.get(name)]

@@ -33,7 +33,7 @@ class ViolationWatch:
         self._thread = threading.Thread(target=self._watch, name="violation watch", daemon=True)
 
     def start(self) -> None:
-        """Begin to watch. Must be called in the main thread.
+        """Begin to check the record for violations. Must be called in the main thread.
 
         From then on until `stop`, the main thread may raise ClusterError at any line.
         """
