@@ -19,11 +19,12 @@ def readable(connection: socket.socket, within: timedelta | float) -> bool:
 
 
 def _writable(connection: socket.socket, within: timedelta) -> bool:
+    """Wait until `connection` can be written to. Return False after the timeout `within`."""
     return lab_time.wait(lambda wait_s: select.select([], [connection], [], wait_s)[1], within)
 
 
 def connect(address: str, port: int, within: timedelta) -> socket.socket:
-    """Return a TCP connection.
+    """Connect to the TCP `port` of `address`, waiting at most `within` of the lab's time.
 
     Raises:
         OSError: it was refused, or did not come about in time.
@@ -45,10 +46,14 @@ def connect(address: str, port: int, within: timedelta) -> socket.socket:
 
 @contextmanager
 def alarm(after: timedelta, act: Callable[[], object]) -> Iterator[threading.Event]:
-    """Call a function in a thread if the body takes longer. The event says that it was called."""
+    """Call `act` in a thread if the body takes longer than `after`.
+
+    The yielded event says that it was called.
+    """
     ended, rang = threading.Event(), threading.Event()
 
     def watch() -> None:
+        """Call `act`, unless the body ends in time."""
         if not lab_time.wait(ended.wait, after):
             rang.set()
             act()
@@ -73,6 +78,7 @@ async def timeout(duration: timedelta) -> AsyncIterator[None]:
     timer: asyncio.TimerHandle
 
     def check_deadline() -> None:
+        """Expire the timeout if the lab's time is up, or else schedule the next check."""
         nonlocal timer
         if (timeout_s := next(timeouts, None)) is None:
             limit.reschedule(loop.time())

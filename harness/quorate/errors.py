@@ -8,7 +8,7 @@ from enum import IntEnum
 
 
 def _sudo_with_variables() -> str:
-    """Return `sudo`, with what passes on the variables of Quorate and of proxies that are set."""
+    """Return a `sudo` command that passes on the variables of Quorate and of proxies."""
     names = [
         name for name in sorted(os.environ) if re.fullmatch(r"(?i)QUORATE_\w+|\w+_proxy", name)
     ]
@@ -109,7 +109,7 @@ def first_line(error: BaseException) -> str:
 
 
 def without_state(error: BaseException) -> str:
-    """Return the first line of an error; of a wait, without the state that it has last seen."""
+    """Return `error` in one line; for a failed wait, without the cluster's last state."""
     if not (isinstance(error, ClusterError) and error.unmet):
         return first_line(error)
     unmet = error.unmet

@@ -60,14 +60,14 @@ class Exploration:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_collection(self, session: pytest.Session) -> bool:
-        """Keep the options, and collect nothing."""
+        """Remember pytest's configuration from `session`, and stop pytest from collecting."""
         self.config = session.config
         return True
 
     def run(
         self, seed: int, seconds: float, *, more: Sequence[str] = (), end_s: float | None = None
     ) -> tuple[int, list[str]]:
-        """Explore, and return the exit status and a summary.
+        """Run random schedules for `seconds`, and return the exit status and summary lines.
 
         `more` are further options for pytest. At the time `end_s`, a run is interrupted.
         """
@@ -100,6 +100,7 @@ class Exploration:
         return Store(self._reports / "explore" / name, plan)
 
     def _test(self, file: Path, more: Sequence[str], end_s: float | None) -> Result:
+        """Run the test in `file` with pytest and the options `more`, and return its result."""
         earlier = {*runs(self._reports)}
         words = [*PLUGINS, *ONE_RUN, "-qq", "--tb=no", "-rEs", *more, *self._options, str(file)]
         status = run_module("pytest", words, within_s=end_s and end_s - time.time())
@@ -112,6 +113,7 @@ class Exploration:
         raise LabError(f"{file}: gave no verdict; to see why, run it with `quorate test`")
 
     def _summary(self, search: Search, store: Store, seed: int) -> Iterator[str]:
+        """Yield each failure of `search` with its command to repeat it, then the counts."""
         for file, (steps, *lines) in search.failures.items():
             command = shlex.join(["quorate", "test", str(file), *self._options])
             yield f"FAIL {steps}"
@@ -139,6 +141,7 @@ def _lab_options(config: pytest.Config) -> Iterator[str]:
 
 
 def _result(folder: Path) -> Result:
+    """Return the result of a schedule from the verdict and the record in its test's `folder`."""
     judged, injected = read_verdict(folder), 0
     with suppress(Damaged):  # then the verdict is invalid, and says why
         injected = sum(event.step == "bites" for event in read(folder / TIMELINE).of(FaultStep))
@@ -152,6 +155,7 @@ def _result(folder: Path) -> Result:
 
 
 def _status(search: Search) -> Exit:
+    """Return the exit status for the verdicts of `search`; OUT_OF_TIME if it has none."""
     if search.failures:
         return Exit.FAILED
     if search.verdicts[Verdict.INVALID]:

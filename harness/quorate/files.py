@@ -34,7 +34,10 @@ class Output:
 
     @classmethod
     def beginning_with(cls, noun: str, pattern: bytes) -> Self:
-        """Return the kind whose files begin with `pattern`, in which a dot matches any byte."""
+        """Return a kind of output that is recognized by the regex `pattern` at its start.
+
+        In `pattern`, a dot matches any byte.
+        """
         return cls(noun, re.compile(pattern, re.DOTALL).match)
 
     def may_replace(self, file: Path) -> bool:
@@ -132,6 +135,7 @@ def write_bytes(file: Path, content: bytes) -> None:
 
 @contextmanager
 def _naming_errors(file: Path) -> Iterator[None]:
+    """Turn an OSError in the body into a LabError that says that `file` cannot be written."""
     try:
         yield
     except OSError as error:
@@ -140,7 +144,7 @@ def _naming_errors(file: Path) -> Iterator[None]:
 
 @contextmanager
 def _part_beside(file: Path) -> Iterator[Path]:
-    """Yield the name for the next version of `file`. What still has that name then is removed."""
+    """Yield a temporary path beside `file` for its next version, and delete what is left there."""
     part = file.with_name(f".quorate-{threading.get_native_id()}.part")
     try:
         part.unlink(missing_ok=True)  # of a killed call
@@ -157,6 +161,7 @@ def _is_stream(file: Path) -> bool:
 
 
 def _append(stream: Path, content: bytes) -> None:
+    """Append `content` to `stream`, such as a terminal or a pipe."""
     with stream.open("ab") as opened:
         opened.write(content)
 
@@ -189,6 +194,7 @@ def _locked(file: Path) -> Iterator[None]:
 
 
 def _is_open_as(file: Path, descriptor: int) -> bool:
+    """Return whether the path `file` still names the file that is open as `descriptor`."""
     return file.exists() and os.path.samestat(file.stat(), os.fstat(descriptor))
 
 

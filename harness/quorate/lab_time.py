@@ -25,19 +25,19 @@ class TimeSource(Protocol):
     """A clock of a lab. Each rate is in its seconds for a second of this machine."""
 
     def now_s(self) -> float:
-        """Return its time, which never goes back."""
+        """Return the clock's time in seconds, which never goes back."""
 
     @property
     def rate(self) -> float:
-        """Its rate at this moment."""
+        """The clock's rate at this moment, in lab seconds per real second."""
 
     @property
     def working_rate(self) -> float:
-        """Its rate while a node works, if no other program takes the CPUs."""
+        """The clock's rate while a node works, if no other program takes the CPUs."""
 
     @property
     def rates(self) -> tuple[float, float]:
-        """Its lowest and its highest rate."""
+        """The clock's lowest and highest rate."""
 
 
 @dataclass(frozen=True)
@@ -48,17 +48,17 @@ class Steady:
     offset_s: float = 0.0
 
     def now_s(self) -> float:
-        """See `TimeSource.now_s`."""
+        """Return the clock's time in seconds, which never goes back."""
         return time.monotonic() * self.rate + self.offset_s
 
     @property
     def working_rate(self) -> float:
-        """See `TimeSource.working_rate`."""
+        """The clock's rate while a node works, which is its only rate."""
         return self.rate
 
     @property
     def rates(self) -> tuple[float, float]:
-        """See `TimeSource.rates`."""
+        """The clock's lowest and highest rate, which are equal."""
         return self.rate, self.rate
 
 
@@ -71,13 +71,13 @@ def source() -> TimeSource:
 
 
 def follow(clock: TimeSource) -> None:
-    """Read this clock from now on."""
+    """Make `clock` the source of the lab's time in this process."""
     global _source  # noqa: PLW0603
     _source = clock
 
 
 def leave(clock: TimeSource) -> None:
-    """Go on from the time of a clock that has ended, so that each wait ends too."""
+    """Replace the ended `clock` by a steady one that goes on from its time, so that waits end."""
     if _source is clock:
         rate = clock.working_rate
         follow(Steady(rate, clock.now_s() - time.monotonic() * rate))
@@ -105,7 +105,7 @@ def sleep(seconds: float) -> None:
 
 
 def wait(has_come: Callable[[float], object], duration: timedelta | float) -> bool:
-    """Wait for something for at most a duration of the lab. Return whether it has come.
+    """Call `has_come` until it is true or `duration` of lab time is over; return whether it was.
 
     `has_come` takes a timeout in seconds of this machine. It is called at least once.
 
@@ -150,4 +150,5 @@ def machine_s(duration: timedelta | float) -> float:
 
 
 def _seconds(duration: timedelta | float) -> float:
+    """Return `duration` as a number of seconds."""
     return duration.total_seconds() if isinstance(duration, timedelta) else duration

@@ -50,6 +50,7 @@ def sealed(text: str) -> bytes:
 
 
 def _is_unedited_setup_file(content: bytes) -> bool:
+    """Return whether `content` is a file of the monitor's setup, as Quorate has written it."""
     text, seal, checksum = content.rpartition(SEAL)
     if seal:
         return checksum == _checksum(text).encode() + b"\n"
@@ -58,6 +59,7 @@ def _is_unedited_setup_file(content: bytes) -> bool:
 
 
 def _checksum(content: bytes) -> str:
+    """Return the first 16 hex digits of the SHA-256 of `content`."""
     return hashlib.sha256(content).hexdigest()[:16]
 
 
@@ -98,9 +100,11 @@ def files_below(folder: Path) -> Iterator[tuple[str, Path]]:
 
 
 def _raise(error: OSError) -> None:
+    """Raise `error`, so that a walk through folders does not ignore it."""
     raise error
 
 
 def _file_checksum(file: Path) -> str:
+    """Return the SHA-256 of `file` in hex digits."""
     with file.open("rb") as stream:
         return hashlib.file_digest(stream, "sha256").hexdigest()

@@ -24,7 +24,7 @@ WIDTH = 60
 
 
 def minutes(seconds: float) -> str:
-    """Return a time that is left, rounded up."""
+    """Return `seconds` as a text such as "3 min", rounded up to at least one minute."""
     return f"{max(1, ceil(seconds / 60))} min"
 
 
@@ -85,13 +85,16 @@ class Reporter:
 
     @property
     def doing(self) -> str:
-        """The wait or the step that began last, of those that are under way."""
+        """The name of the latest wait or step that is still under way, or ""."""
         latest = self._doing[-1:]  # another thread may end its step meanwhile
         return str(latest[0]) if latest else ""
 
     @contextmanager
     def awaiting(self, awaited: Awaited) -> Iterator[Awaited]:
-        """Let `doing` name a wait of the test. Those of observers are in other threads."""
+        """Show `awaited` as the current activity during the body, if this is the main thread.
+
+        The waits of observers are in other threads.
+        """
         doing = self._doing if threading.current_thread() is threading.main_thread() else []
         doing.append(awaited)
         try:
@@ -135,7 +138,10 @@ class Reporter:
             self.console.print(f"[dim]{escape(self.prefix + shown)}: {seconds:.1f} s[/dim]")
 
     def _beat(self, shown: str, ended: threading.Event) -> None:
-        """Say now and then that a long step still runs, where no terminal shows it."""
+        """Print now and then that the step `shown` still runs, until `ended` is set.
+
+        This is for output that is no terminal.
+        """
         start = time.monotonic()
         while not ended.wait(BEAT_S):
             self.on_new_line()
@@ -143,6 +149,7 @@ class Reporter:
             self.console.print(text, markup=False, soft_wrap=True)
 
     def _show(self, title: str) -> tuple[TaskID, str]:
+        """Start the live line of the step `title`, and return its task and its numbered title."""
         with self._lock:
             if self._live is None:
                 columns = (SpinnerColumn(), TextColumn("{task.description}"), _ElapsedColumn())
@@ -156,6 +163,7 @@ class Reporter:
             return self._live.add_task(escape(shown), total=self._lengths().get(title)), shown
 
     def _hide(self, task: TaskID) -> None:
+        """Remove the live line of `task`, and end the display if it was the last one."""
         with self._lock:
             assert self._live is not None
             self._live.remove_task(task)
@@ -172,6 +180,7 @@ class Reporter:
             return {}
 
     def _remember(self, title: str, seconds: float) -> None:
+        """Store that the step `title` took `seconds`, for the next run's display."""
         with self._lock, suppress(OSError):  # a full disk must not fail the step
             if self._lengths_file:
                 lengths = self._lengths() | {title: round(seconds, 1)}

@@ -54,6 +54,7 @@ def raise_if_received() -> None:
 
 
 def _interrupt(number: int, _: object) -> None:
+    """Note the signal `number`, and raise KeyboardInterrupt if it is the first, or Ctrl-C."""
     _received.append(signal.Signals(number))
     if len(_received) == 1 or number == signal.SIGINT:
         raise KeyboardInterrupt
@@ -61,6 +62,7 @@ def _interrupt(number: int, _: object) -> None:
 
 class _Screen(io.FileIO):
     def write(self, data: ReadableBuffer, /) -> int:
+        """Write `data`, and count it as written even if the terminal or reader has gone."""
         try:
             return super().write(data)
         except OSError:
@@ -68,14 +70,14 @@ class _Screen(io.FileIO):
 
 
 def lasting_screen(descriptor: int) -> io.TextIOWrapper:
-    """Open a descriptor for progress. If its terminal or reader goes away, the text is dropped."""
+    """Return a text stream on `descriptor` that drops its text if the reader has gone."""
     buffer = io.BufferedWriter(_Screen(descriptor, "w"))
     return io.TextIOWrapper(buffer, errors="replace", line_buffering=True)
 
 
 @contextmanager
 def own_timeout(factor: float) -> Iterator[None]:
-    """Give the body so many times what is left of a test's timeout, and take none from the test.
+    """Give the body `factor` times the test's remaining timeout, and restore that afterwards.
 
     pytest-timeout counts a session's fixtures against its first test, by the timer of SIGALRM.
     """

@@ -45,6 +45,7 @@ def awaiting(verb: str, sentence: str, within: timedelta) -> AbstractContextMana
     end_s = lab_time.now_s() + within.total_seconds()
 
     def left_s() -> float:
+        """Return about how many seconds of this machine are left of the wait."""
         return (end_s - lab_time.now_s()) / lab_time.source().working_rate
 
     return reporter.awaiting(Awaited(verb, sentence, left_s))
