@@ -37,7 +37,7 @@ class Harm(NamedTuple):
 
     @property
     def exact_subject(self) -> str:
-        """The subject of an entry that covers nothing else: `mail,/dev/vg0/swap`."""
+        """The subject with which an accepted risk covers only this harm: `mail,/dev/vg0/swap`."""
         names = (self.subject, as_name(self.part), as_name(self.state))
         return ",".join(dict.fromkeys(name for name in names if name))
 
@@ -115,14 +115,20 @@ class RisksOfRule:
         return ""
 
     def _value_of(self, harm: Harm) -> float | None:
-        """Return the figure that a bound limits. That of a known cause is for the tests to keep."""
+        """Return the number of `harm` that is compared with the bound of an accepted risk.
+
+        A known cause without a number counts as 0: the tests must keep its bound.
+        """
         has_bound = any(risk.bound is not None for risk in self._risks)
         if harm.value is None and has_bound and is_known_cause(self._rule):
             return 0
         return harm.value
 
     def _why_too_wide(self, risk: Risk, harm: Harm) -> str:
-        """Return why the writer of `risk` may not have seen `harm`, or "" if that is not so."""
+        """Return why `risk` is too vague to cover `harm`, or "" if it is exact enough.
+
+        The writer of a vague risk may not have seen `harm`.
+        """
         if harm.is_grave and as_name(harm.state) not in risk.names:
             return "the accepted risk does not name this state"
         names_resource = any(name not in (*self._nodes, subjects.WHOLE) for name in risk.names)

@@ -50,7 +50,7 @@ class Spot(NamedTuple):
 
     @property
     def subject(self) -> str:
-        """The subject of an accepted risk that covers nothing else: `mail,/dev/vg0/swap`."""
+        """The subject with which an accepted risk covers only this place: `mail,/dev/vg0/swap`."""
         return self.harm.exact_subject
 
 
@@ -68,7 +68,10 @@ class BrokenRule:
 
     @property
     def remedies(self) -> list[str]:
-        """The advice. For a person, the whole remedy of one place, and what differs for others."""
+        """The texts that tell the user how to fix the finding: the edits, then work by hand.
+
+        Of the places without an edit, the first gets its whole remedy, the others what differs.
+        """
         remedies = [self.advice]
         if by_hand := [spot for spot in self.remarks if not spot.fix.edits]:
             whole = by_hand[0].instead
@@ -97,7 +100,7 @@ class Checked:
     """A line for each accepted risk that covers nothing."""
 
     def of(self, *severities: str) -> list[BrokenRule]:
-        """Return the findings of some severities, but not the accepted ones."""
+        """Return the findings that have one of `severities` and are not accepted."""
         return [f for f in self.findings if f.rule.severity in severities and not f.accepted]
 
     @property
@@ -107,7 +110,10 @@ class Checked:
 
     @property
     def not_read(self) -> list[str]:
-        """The parts that were given, and not checked. With one of them, there is no pass."""
+        """A message for each part of the given files that could not be checked.
+
+        With one of them, there is no pass.
+        """
         lines = list(self.failed)
         for finding in self.of("error"):
             if finding.rule.is_unread:
@@ -117,12 +123,12 @@ class Checked:
         return lines
 
     def note_failure(self, error: object) -> None:
-        """Note once that a program gave no result."""
+        """Add the message of `error` to `failed`, once and without secrets."""
         if (line := self.secrets.hide(str(error))) not in self.failed:
             self.failed.append(line)
 
     def forecast_from(self, now: State) -> None:
-        """Set the present state, and the forecasts that start from it.
+        """Store `now` as the cluster's state, and compute and store the forecasts from it.
 
         Raises:
             tools.Failed: the scheduler gives no result.
@@ -197,7 +203,7 @@ def _read_stdin() -> Files:
 
 
 def check(files: Files, *, forecast: bool = True) -> Checked:
-    """Check one site.
+    """Run all rules on a cluster's `files`, and return the findings and the forecasts.
 
     Raises:
         InputError: a comment accepts a risk without a reason, or there is no such rule.
@@ -206,7 +212,9 @@ def check(files: Files, *, forecast: bool = True) -> Checked:
 
 
 def check_site(site: Site, *, forecast: bool, with_fixes: bool = True) -> Checked:
-    """Check a site that has been read. Only `with_fixes` do its findings have their remedies.
+    """Run all rules on `site`, and return the findings and, if asked for, the forecasts.
+
+    The findings have their remedies only if `with_fixes` is set.
 
     Raises:
         InputError: as `check`.
@@ -237,7 +245,10 @@ def check_site(site: Site, *, forecast: bool, with_fixes: bool = True) -> Checke
 
 
 def _hits_by_certainty(checked: Checked, rule: Rule) -> Iterator[tuple[Rule, list[Hit]]]:
-    """Yield a rule with its sure places, and as at most a warning with those that a post blurs."""
+    """Run `rule`, and yield it once with its sure hits and once with its unsure hits.
+
+    A hit is unsure if it has a proviso, or a pasted text blurs it. It is at most a warning.
+    """
     by_weight: dict[pasted_text.Weight, list[Hit]] = {}
     for hit in rule.hits(checked.site):
         weight = pasted_text.weight(checked.site, rule.about, hit.place, hit.text)
@@ -254,7 +265,7 @@ def _hits_by_certainty(checked: Checked, rule: Rule) -> Iterator[tuple[Rule, lis
 
 
 def _causes(hit: Hit, broken: list[tuple[Rule, list[Hit]]]) -> list[str]:
-    """Return the broken rules from which a place follows."""
+    """Return the names of the `broken` rules whose mistakes cause `hit`."""
     return [*dict.fromkeys(rule.name for rule, _ in broken if {*rule.explains} & {*hit.causes})]
 
 
@@ -268,7 +279,10 @@ def _spot(checked: Checked, rule: Rule, hit: Hit) -> Spot:
 
 
 def _spot_with_fix(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) -> Spot:
-    """Return the place of `hit` with its fix. If it follows from `causes`, that is theirs."""
+    """Return `hit` as it is reported, with its remedy and its fix.
+
+    If it follows from the rules in `causes`, the remedy is to fix those.
+    """
     site, hide = checked.site, checked.secrets.hide
     usual_remedy = _in_its_words(site, rule.instead)
     instead = remedy.fill_in_names(usual_remedy, hit.names)
@@ -285,7 +299,7 @@ def _spot_with_fix(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) ->
 
 
 def _in_its_words(site: Site, text: str) -> str:
-    """Return a remedy whose commands have the roles and the options that the site uses."""
+    """Return the remedy `text` with the names of roles and options that `site` uses."""
     for option in RENAMED.values():
         text = text.replace(f"-n {option} ", f"-n {site.options[option].name} ")
     for role, sites_word in zip(("Promoted", "Unpromoted"), versions.roles(site), strict=True):
@@ -296,7 +310,10 @@ def _in_its_words(site: Site, text: str) -> str:
 def _by_risk(
     checked: Checked, rule: Rule, spots: list[Spot], risks: list[Risk]
 ) -> Iterator[BrokenRule]:
-    """Yield the `spots` of `rule`: those of each accepted risk together, and the open ones."""
+    """Group the `spots` of `rule` by the accepted risk that covers them; yield a finding for each.
+
+    The spots that no risk covers form one group.
+    """
     site, hide = checked.site, checked.secrets.hide
     entries = accepted.RisksOfRule(risks, rule.name, [spot.harm for spot in spots], site.nodes)
     spots_by_risk: dict[Risk | None, list[Spot]] = {}

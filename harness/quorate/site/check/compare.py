@@ -42,7 +42,10 @@ class Worse:
 
     @property
     def is_sure(self) -> bool:
-        """False if guests only need more of a node whose memory is not known."""
+        """Whether the forecast is worse for certain, and not only perhaps.
+
+        It is not certain if guests only need more of a node whose memory is not known.
+        """
         before, after = self.before, self.after
         return bool(
             after.fates
@@ -66,7 +69,9 @@ class Difference:
 
 
 def compare(new_files: Files, old_files: Files, *, forecast: bool = True) -> Difference:
-    """Check two versions of a site. Without `forecast`, nothing says what would move.
+    """Check the new and the old files of a cluster, and return how the results differ.
+
+    Without `forecast`, nothing says what would move.
 
     Raises:
         InputError: as `check`.
@@ -94,7 +99,7 @@ def compare(new_files: Files, old_files: Files, *, forecast: bool = True) -> Dif
 
 
 def compare_copy(edited: Files, original: Checked) -> Difference:
-    """Return what some edits do to the `original`, without any forecast.
+    """Check the `edited` files, and return how they differ from `original`, without forecasts.
 
     A copy with a state is checked as `check` would check it. After the scheduler's work, a node
     that is lost now would be fenced, and so seem to be a new finding.
@@ -117,7 +122,10 @@ def compare_copy(edited: Files, original: Checked) -> Difference:
 
 
 def _without_loaded(new: Files, old: Files) -> tuple[Files, Files]:
-    """Drop what the nodes have loaded, if both sides have the same: the change will be loaded."""
+    """Return `new` and `old` without the outputs of what the nodes have loaded, if those are equal.
+
+    The nodes are going to load the change.
+    """
     loaded = _loaded_texts(new)
     if not loaded or loaded != _loaded_texts(old):
         return new, old
@@ -180,14 +188,17 @@ def _with_rest_of_site(new: Files, old: Files) -> Files:
 
 
 def _replaces(new: Files, old: Files) -> bool:
-    """Return whether Pacemaker's new configuration is another copy, and no part of the old one."""
+    """Return whether the Pacemaker configuration in `new` replaces that in `old` as a whole."""
     sources = new.of(*PACEMAKER)
     both = Configuration(Files(new.name, old.of(*PACEMAKER) + sources))
     return any(cib.file == source.name for cib in both.cibs for source in sources)
 
 
 def _split(ours: Checked, theirs: Checked) -> tuple[list[BrokenRule], list[BrokenRule]]:
-    """Return the findings that only `ours` has, and those of both. Lines may have moved."""
+    """Return the findings that only `ours` has, and those that `theirs` has too.
+
+    Lines may have moved.
+    """
     our_key, their_key = _keys(ours), _keys(theirs)
     unmatched = Counter(
         their_key(finding, spot) for finding in theirs.findings for spot in finding.remarks
@@ -261,7 +272,7 @@ def _lack_by_node(forecast: Forecast) -> dict[str, int]:
 
 
 def _grown(before: Forecast | None, after: Forecast) -> dict[str, int]:
-    """Return the new need of each node whose memory is unknown, if its guests need more."""
+    """Return the MiB needed on each node of unknown memory whose guests need more than `before`."""
     was = before.memory_mib if before else {}
     unknown = {node: needed for node, (needed, room) in after.memory_mib.items() if not room}
     most, now = before.maximum_mib if before else {}, after.maximum_mib
@@ -282,7 +293,10 @@ def _unknown_room(worse: list[Worse]) -> Iterator[str]:
 
 
 def _suffers(forecast: Forecast, fate: Fate, was: Fate | None, migrated: set[str]) -> bool:
-    """Return whether a resource's `fate` is worse than it `was`. Another home is not worse."""
+    """Return whether a resource's `fate` in `forecast` is worse than its old fate `was`.
+
+    To run on another node is not worse.
+    """
     if was is None:
         return fate.what == "down" and forecast.event != "quorum"
     if was.what in ("down", fate.what):

@@ -40,12 +40,12 @@ class Fixed:
 
     @classmethod
     def of(cls, checked: Checked) -> Fixed:
-        """Return the `checked` site without any fix."""
+        """Return a `Fixed` for the `checked` site to which no fix has been applied yet."""
         return cls(checked, Copy(checked.site))
 
     @property
     def findings(self) -> list[BrokenRule]:
-        """The findings of the copy, but not the accepted ones."""
+        """The findings that remain in the fixed copy, without the accepted ones."""
         findings = self.before.findings
         if self.difference:
             # What the nodes have loaded may not have been compared. Its findings stay.
@@ -56,7 +56,7 @@ class Fixed:
 
     @property
     def left(self) -> list[Fix]:
-        """The fix for each finding of the copy, and each precaution that was not taken."""
+        """The fixes not yet applied: for the remaining findings and for the open precautions."""
         site = self.difference.new.site if self.difference else self.before.site
         of_findings = [finding.fix for finding in self.findings]
         by_rule = {fix.rule: fix for fix in (*of_findings, *precautions(site))}
@@ -118,7 +118,7 @@ def _without_conflicts(fixes: Sequence[Fix]) -> list[Fix]:
 
 
 def _with_right_ones(now: Fixed, batch: Sequence[Fix]) -> Fixed:
-    """Return `now` with each fix of `batch` that proves right, and the reason for the others."""
+    """Return `now` with each fix of `batch` that `with_fixes` accepts; note why others failed."""
     try:
         return with_fixes(now, batch)
     except Stop as error:
@@ -132,7 +132,7 @@ def _with_right_ones(now: Fixed, batch: Sequence[Fix]) -> Fixed:
 
 
 def with_fixes(now: Fixed, more: Sequence[Fix]) -> Fixed:
-    """Return the site of `now` with `more` fixes.
+    """Apply the fixes of `now` and `more` to a copy of the site, check it, and return the result.
 
     Raises:
         Stop: one cannot be made, leaves its finding, or does harm.

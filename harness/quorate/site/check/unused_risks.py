@@ -35,7 +35,10 @@ def is_known_cause(rule: str) -> bool:
 
 
 def readers_of(risk: Risk) -> set[Reader]:
-    """Return what `risk` is meant for. Nothing reads an entry whose rule is misspelt."""
+    """Return which of the check, the tests and the table rows make use of the accepted `risk`.
+
+    Nothing reads an entry whose rule is misspelt.
+    """
     if ":" in risk.rule or risk.rule in PLAIN_ROWS:
         return {Reader.ROWS}
     readers = set()
