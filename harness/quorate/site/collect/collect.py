@@ -167,6 +167,7 @@ def _ask_fence_devices(site: Site, nodes: dict[str, Visit], login: Login, until_
     callers = len(site.nodes) if runs_on_each_node else 1
 
     def ask_account(questions: list[Question]) -> dict[Question, Result]:
+        """Return the fence devices' results for `questions`, which all use one account."""
         return fence_logins.answers(site, questions, ask, callers)
 
     results: dict[Question, Result] = {}
@@ -183,7 +184,7 @@ def _ask_fence_devices(site: Site, nodes: dict[str, Visit], login: Login, until_
 def _ask_fence_device(
     site: Site, nodes: dict[str, Visit], login: Login, until_s: float, question: Question
 ) -> Result | None:
-    """Make one login at a fence device, and return the agent's result; None if none was made."""
+    """Have a node ask a fence device `question`; return the result, or None if not asked."""
     left_s = until_s - time.monotonic() - 2 if login.within_s else DEADLINE_S
     if left_s < 1:
         return None
@@ -312,7 +313,7 @@ def _save_files(visit: Visit, into: Path) -> None:
 
 
 def login_command(ssh: str, hosts: list[str]) -> list[str]:
-    """Return the words of `--ssh`.
+    """Return the value `ssh` of the option `--ssh` split into words, after checking `hosts`.
 
     Raises:
         InputError: it or a host cannot be used.

@@ -70,7 +70,10 @@ def by_account(site: Site, askers: Collection[str]) -> dict[str, list[Question]]
 
 
 def answers(site: Site, questions: list[Question], ask: Ask, calls: int) -> dict[Question, Result]:
-    """Ask the questions of one account. `calls` machines do that, each with its own count."""
+    """Put `questions` to the fence devices of one account with `ask`, and return each result.
+
+    `calls` machines do that, and each keeps its own count of failed logins.
+    """
     if is_fencing(site):
         return dict.fromkeys(questions, BUSY)
     device = site.cib.resources[questions[0].device]
@@ -129,13 +132,17 @@ class Account:
         }
 
     def _log_in(self, questions: list[Question], ask: Ask) -> dict[Question, Result]:
-        """Return the results of the good logins. Those that worked last time come first."""
+        """Ask `questions` until a login fails, and return the results of those that worked.
+
+        Those that worked last time come first.
+        """
         good: dict[Question, Result] = {}
         hurry_s = time.monotonic() + HURRY_S
         is_paused = time.time() < self._next_try_s()
         failed_s = {failure.question: failure.at_s for failure in self._failures}
 
         def rank(question: Question) -> tuple[bool, float]:
+            """Return a sort key: logins that worked last time first, the latest failure last."""
             return question not in self._worked, failed_s.get(question, 0)
 
         for question in sorted(questions, key=rank):
@@ -157,7 +164,10 @@ class Account:
         return good
 
     def _result_of_failure(self, question: Question, failure: Failure | None) -> Result:
-        """Return the result of `question`: its own `failure`, or else the account's last one."""
+        """Return the exit code and the message for a `question` that got no good answer.
+
+        They come from its own `failure`, or else from the account's last one.
+        """
         if not self._failures:
             return LATE
         failure = failure or self._failures[-1]
@@ -169,7 +179,7 @@ class Account:
         return failure.code, f"{message}; {pause}"
 
     def _next_try_s(self) -> float:
-        """Return from when a login may be tried that has not worked before."""
+        """Return the earliest time at which a login that has not worked before may be tried."""
         times_s = [0, 0, *(failure.at_s for failure in self._failures)]
         second_last_s, last_s = times_s[-2:]
         if self._calls > 1:
@@ -190,7 +200,7 @@ class Account:
 
 
 def _is_implied(question: Question, good: Collection[Question]) -> bool:
-    """Return whether the `good` logins show that its node gets in, and its target is known."""
+    """Return whether the `good` logins already cover the asker and the target of `question`."""
     gets_in = any(login.asker == question.asker for login in good)
     targets = {(login.device, login.target) for login in good}
     return gets_in and (question.device, question.target) in targets

@@ -31,7 +31,10 @@ def is_history(name: str) -> bool:
 
 
 def cleaned_history(files: dict[str, str]) -> dict[str, str]:
-    """Return the logs and inputs among a node's files. The others tell what is secret."""
+    """Return the logs and the scheduler's inputs among a node's `files`, with secrets masked.
+
+    The other files tell what is secret.
+    """
     inputs = {
         name.removesuffix(".bz2") + ".xml": _unpack_input(text)
         for name, text in files.items()

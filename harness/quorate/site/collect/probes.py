@@ -28,7 +28,10 @@ LANES = 4
 
 
 def script(site: Site, node: str, within_s: float = 180) -> str:
-    """Return the calls of the functions in collect_running.sh. Each name is a quoted argument."""
+    """Return the shell script that asks the running `node` about its needs, boot and services.
+
+    It calls the functions in collect_running.sh. Each name is a quoted argument.
+    """
     lines = [SURVIVOR.read_text(), *_ask_about_needs(site, node), *ask_about_boot(site, node)]
     lines += _ask_about_services(site, node, within_s / 4)
     if fencing.devices(site):
@@ -64,7 +67,7 @@ def _ask_about_needs(site: Site, node: str) -> Iterator[str]:
 
 
 def ask_about_boot(site: Site, node: str) -> Iterator[str]:
-    """Yield the questions about a node's next boot, with their functions."""
+    """Yield the shell code that prints the kernels, fstab and network setup of `node`."""
     yield _answer("kernels", "kernels" if site.drbds or site.replicas else "running_kernel")
     yield from (FSTAB.read_text(), _answer("fstab", "fstab"))
     kinds = {
