@@ -69,7 +69,10 @@ class Networks:
 
 
 def listed(site: Site, node: str) -> Directive:
-    """Return the section of `node` in corosync.conf, by its name or its id; or a false one."""
+    """Return the section of `node` in corosync.conf, or an empty section if it is not listed.
+
+    The section is found by the node's name or by its id.
+    """
     for section in site.corosync.nodes:
         if node_named(name_of(section), site.nodes) == node:
             return section

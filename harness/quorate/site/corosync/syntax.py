@@ -58,7 +58,7 @@ CHOICES = {
 
 
 def wrong_values(corosync: Corosync) -> Refusals:
-    """Yield each value that its key does not take."""
+    """Yield the place and a message for each invalid value in corosync.conf."""
     for section, entry in corosync.file.walk():
         if not entry.is_section and (demand := _unmet_demand(f"{section} {entry.name}", entry)):
             yield entry.place, f"{entry.name} must be {demand}"
@@ -93,7 +93,7 @@ def _unmet_demand(path: str, entry: Directive) -> str:
 
 
 def contradictions(corosync: Corosync) -> Refusals:
-    """Yield each value that does not fit the others."""
+    """Yield the place and a message for each setting of corosync.conf that contradicts another."""
     totem, quorum = corosync.totem, corosync.quorum
     is_knet = totem["transport"].value == "knet"
     usual_hash = "none" if is_knet and totem["secauth"].value != "on" else "sha1"
@@ -111,6 +111,7 @@ def contradictions(corosync: Corosync) -> Refusals:
 
 
 def _nodes_refused_by_knet(corosync: Corosync) -> Refusals:
+    """Yield the place and a message for each node that lacks the nodeid or name that knet needs."""
     for node in corosync.nodes:
         # `wrong_values` reports an id that is no number.
         has_valid_id = node["nodeid"] and 0 < node["nodeid"].number(1) < 2**16
@@ -121,6 +122,7 @@ def _nodes_refused_by_knet(corosync: Corosync) -> Refusals:
 
 
 def _contradicting_timers(corosync: Corosync) -> Refusals:
+    """Yield a place and a message if the token is too short to resend, or consensus below join."""
     totem, tries = corosync.totem, corosync.totem["token_retransmits_before_loss_const"]
     between_ms = corosync.token_ms / ((tries.number(0) or 4) + 0.2)
     is_stated = totem["token"].number(0) >= SHORTEST_MS or (tries and not totem["token"])

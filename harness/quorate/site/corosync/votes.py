@@ -56,6 +56,7 @@ def device_resource(site: Site) -> str:
 
 
 def _device_names(site: Site) -> list[str]:
+    """Return the names and the address of the quorum device's server; none without a device."""
     host = site.corosync.device["net"]["host"].value
     return aliases(site, host) if host else []
 
@@ -95,7 +96,7 @@ def stays_quorate(
 
 @once
 def counted(site: Site) -> list[tuple[str, Tally]]:
-    """Return what the running Corosync counts, with the node that was asked ("" if unknown)."""
+    """Return the last vote count in each collected status, with its node ("" if unknown)."""
     counts = []
     for status in site.files.states:
         lines = ((place, line[0]) for place, line in status.matches(".+"))
@@ -122,6 +123,7 @@ def _why_no_quorum(site: Site, asked: str, tally: Tally, lost: str, server: str)
 
 
 def _configured_votes(site: Site) -> Votes:
+    """Return the votes and the quorum options that corosync.conf gives the cluster."""
     corosync = site.corosync
     device_votes = max(0, corosync.device_votes)
     listed_votes = {_id_of(site, node): node["quorum_votes"].number(1) for node in corosync.nodes}
@@ -154,7 +156,10 @@ def _with_implied_members(site: Site, known: dict[str, int], total: int) -> dict
 
 
 def _member_ids(site: Site, members: Collection[str], by_name: dict[str, str]) -> dict[str, str]:
-    """Return which of `members` each node is. One that no file names takes one that is left."""
+    """Return the Corosync id among `members` for each node of `site`.
+
+    A node whose id no file tells takes one that is left.
+    """
     ids = {}
     for node in site.nodes:
         section, in_cib = listed(site, node), site.cib.nodes.get(node)
