@@ -34,7 +34,7 @@ def not_in_files(site: Site, *, forecast: bool) -> Iterator[str]:
 
 
 def assumed(site: Site) -> str:
-    """Return what Pacemaker's configuration is taken for; "" if the files tell."""
+    """Return a sentence on whether the files are assumed to be the whole CIB; "" if known."""
     if not (site.cibs and site.read.is_extent_guessed):
         return ""
     if site.cib.whole:
@@ -43,6 +43,7 @@ def assumed(site: Site) -> str:
 
 
 def _unknown_of_pacemaker(site: Site) -> Iterator[str]:
+    """Yield a line for each part of Pacemaker's configuration that could not be checked."""
     if not site.cibs:
         yield f"Pacemaker: {ADD_CIB}"
     elif site.read.is_extent_guessed:
@@ -59,6 +60,7 @@ def _unknown_of_pacemaker(site: Site) -> Iterator[str]:
 
 
 def _unknown_of_corosync_and_drbd(site: Site) -> Iterator[str]:
+    """Yield a line for each file of Corosync or DRBD that the check needed and did not get."""
     if not site.corosyncs:
         guess = ""
         if len(site.nodes) == 2 and "openais" not in site.options["cluster-infrastructure"].text:
@@ -76,6 +78,7 @@ def _unknown_of_corosync_and_drbd(site: Site) -> Iterator[str]:
 
 
 def _unknown_of_guests(site: Site) -> Iterator[str]:
+    """Yield a line for each disk or other need of the VMs that could not be checked."""
     domains = site.cib.of_type("VirtualDomain")
     if guests := [domain.id for domain in domains if not site.definition_of(domain)]:
         yield f"The disks of {named(guests)}: add the output of `virsh dumpxml`"
@@ -88,6 +91,7 @@ def _unknown_of_guests(site: Site) -> Iterator[str]:
 
 
 def _unknown_of_nodes(site: Site) -> Iterator[str]:
+    """Yield a line for each fact about the nodes that only `quorate collect` would bring."""
     if not site.files.of("units"):
         yield "Services, LVM and bridges of the nodes: `quorate collect` fetches their settings"
     if not site.running:

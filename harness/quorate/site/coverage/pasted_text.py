@@ -37,7 +37,7 @@ FOR_A_WHILE = re.compile(
 
 
 def not_read(site: Site) -> Iterator[str]:
-    """Yield the lines that are not as the cluster has them, each with the way out."""
+    """Yield a message, with the way out, for the lines of pasted text that could not be checked."""
     excused = {remark.place: remark.text for remark in site.unread if is_excused(site, remark)}
     line_numbers: dict[tuple[str, str], list[str]] = {}
     for place, text in sorted((_describe_gaps(site) | excused).items()):
@@ -51,7 +51,7 @@ def not_read(site: Site) -> Iterator[str]:
 
 
 def left_out(site: Site) -> Iterator[str]:
-    """Yield the gaps without which nobody can build the cluster."""
+    """Yield a message for each omission or placeholder without which the cluster is not known."""
     for source in site.files.sources:
         for gap in source.gaps:
             if gap.kind not in ("address", "wrap"):
@@ -59,7 +59,10 @@ def left_out(site: Site) -> Iterator[str]:
 
 
 def is_excused(site: Site, unread: Remark) -> bool:
-    """Return whether a line is unread because of a post, a part, or what only a run tells."""
+    """Return whether the line of `unread` may be right although it was not understood.
+
+    That is so in pasted text, in a part of a configuration, and if only a run tells a value.
+    """
     is_in_part = site.read.is_part and isinstance(unread, MissingId)
     needs_run = GUESSED in unread.text or NOT_GIVEN in unread.text
     return unread.place.file in _posts_by_file(site) or is_in_part or needs_run
@@ -71,7 +74,10 @@ def lacks_sections(site: Site) -> bool:
 
 
 def weight(site: Site, about: str, place: Place, text: str) -> Weight:
-    """Return how much the finding `text` at `place` counts. `about` is that of its rule."""
+    """Return how far to trust the finding `text` at `place`, given the gaps in pasted text.
+
+    The answer is "sure", "unsure" or "none". `about` is that of the finding's rule.
+    """
     posts = _posts_by_file(site).get(place.file, [])
     source = next((post for post in posts if _line(post, place.line).strip()), None)
     if (about == "forecast" and lacks_sections(site)) or (posts and HIDDEN in text):
@@ -114,6 +120,7 @@ def _posts_by_file(site: Site) -> dict[str, list[Source]]:
 
 
 def _describe_gaps(site: Site) -> dict[Place, str]:
+    """Return a description of each gap in the files, such as an omission, by its place."""
     return {
         Place(source.name, gap.line): GAPS[gap.kind]
         for source in site.files.sources
