@@ -57,7 +57,7 @@ def _data_links(site: Site) -> dict[Drbd, list[Options]]:
 
 
 def links(site: Site, *drbds: Drbd) -> list[Options]:
-    """Return the connections between data hosts: of `drbds`, or else of all resources."""
+    """Return the options of each connection between data hosts, in `drbds` or in all resources."""
     return [link for drbd in drbds or site.drbds for link in _data_links(site)[drbd]]
 
 
@@ -116,7 +116,7 @@ def file_on(site: Site, name: str, node: str) -> Drbd | None:
 
 
 def in_effect(site: Site, options: Options, node: str) -> Options:
-    """Return `options` as `node` works with them now.
+    """Return the DRBD `options` with the values that are in effect on `node` now.
 
     The kernel keeps what it has loaded. A handler is looked up in the node's file at each call.
     """
@@ -148,7 +148,7 @@ def peers(drbd: Drbd, host: str) -> set[str]:
 
 
 def has_quorum_rule(drbd: Drbd) -> bool:
-    """Return whether two parts of `drbd` can never both have DRBD's quorum."""
+    """Return whether the quorum settings of `drbd` let at most one side of a split have quorum."""
     voters = len({*drbd.hosts} - drbd.diskless) or 2
     host_options = [options for host, options in drbd.on.items() if host not in drbd.diskless] or [
         drbd
