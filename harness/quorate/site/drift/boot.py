@@ -18,7 +18,7 @@ STAYS_OUT = "Pacemaker does not start until the administrator starts it"
 
 
 def kernels(running: Running) -> list[Value]:
-    """Return the kernels that may boot next, each with its version of DRBD or `none`.
+    """Return the kernels that the node may boot next, each with its DRBD version or `none`.
 
     That is one, unless GRUB's default is the number of an entry other than the first.
     """

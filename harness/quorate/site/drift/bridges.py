@@ -109,7 +109,10 @@ class NextBoot:
         ]
 
     def _leads_out(self, name: str) -> bool:
-        """Return whether the interface `name` can be an uplink: a card, virtual, or with ports."""
+        """Return whether the interface `name` may lead out of the node, as a bridge's uplink.
+
+        That is so for a card, a virtual interface, and an interface with ports.
+        """
         is_master = any(link.master == name for link in self.facts.links.values())
         return self.facts.kind(name) in ("card", *VIRTUAL) or is_master
 

@@ -30,6 +30,6 @@ KINDS = (
 
 @once
 def drifts(site: Site) -> list[Drift]:
-    """Return what VMs leave behind, and the differences of the nodes that were read."""
+    """Return all drifts: VM parts that stay behind, and where nodes differ from files or peers."""
     kinds = (vm_parts.left_behind, *KINDS) if site.running else (vm_parts.left_behind,)
     return [drift for kind in kinds for drift in kind(site)]

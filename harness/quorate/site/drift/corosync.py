@@ -78,6 +78,7 @@ def _keyed_by_node_id(values: Values) -> Values:
     """Return `values` with each node's id in its keys, in place of its position in the file."""
 
     def with_node_id(value: Value) -> Value:
+        """Return `value` with the node's id in its key, if that is a key of the nodelist."""
         prefix = re.match(r"nodelist\.node\.\d+\.", value.name)
         if not (prefix and (node_id := values[f"{prefix[0]}nodeid"])):
             return value

@@ -36,7 +36,7 @@ class Drift:
     """By how much it differs."""
 
     def shows(self, lost: str, moves: Mapping[str, Collection[str]]) -> bool:
-        """Return whether the caveat holds when the node `lost` is lost.
+        """Return whether this drift affects the failover after the loss of the node `lost`.
 
         `moves` has the new nodes of each resource that then moves.
         """

@@ -130,7 +130,7 @@ def _is_on_drbd(table: Fstab, paths: set[str]) -> bool:
 
 
 def _owner_in_cluster(site: Site, node: str, mount: Mount) -> Owner | None:
-    """Return how the device of `mount` is the cluster's, if it is."""
+    """Return the cluster's or DRBD's resource that owns the device of `mount`, or None."""
     tables = _fstabs(site)
     if tables[node].state(mount) == "missing" and TAG.fullmatch(mount.source):
         # Only the node that has the device now can tell what it is.

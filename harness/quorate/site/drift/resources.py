@@ -122,7 +122,10 @@ def other_contents(site: Site) -> Iterator[Drift]:
 
 
 def _odd_copies(site: Site, path: str, nodes: list[str]) -> Iterator[Drift]:
-    """Yield each of `nodes` whose copy of `path` is not that of most, but for names of hosts."""
+    """Yield a drift for each of `nodes` whose file `path` differs from the most common copy.
+
+    A difference only in the names of hosts does not count.
+    """
     having = [node for node in nodes if path in site.running[node].digests]
     digests = {node: site.running[node].digests[path] for node in having}
     contents = [digest.text for digest in digests.values()]
