@@ -34,7 +34,7 @@ def has_setting(site: Site, setting: str) -> bool:
 
 
 def bounded(wait_s: float) -> int:
-    """Return `wait_s` in whole seconds.
+    """Return `wait_s` rounded to whole seconds, unless it is above `LONGEST_WAIT_S`.
 
     Raises:
         Harmful: nobody wants to wait so long.
@@ -59,6 +59,7 @@ def cib_value(site: Site, kind: str, owner: str, setting: str, new: object) -> I
 
 
 def _present_value(site: Site, edit: Edit) -> str:
+    """Return the value that the CIB has now for the setting of `edit`."""
     if edit.kind in ("param", "meta") and edit.owner in site.cib.by_id:
         return cib.value_of(site.cib.by_id[edit.owner], edit)
     return cib.value_of(cib.owner_in(site.cib.root, edit), edit)
@@ -80,7 +81,10 @@ def meta_attribute(site: Site, resource: Resource, setting: str, new: object) ->
 
 
 def operation(site: Site, resource: Resource, op: str, /, **values: str) -> Iterator[Edit]:
-    """Yield the edit that gives an operation some values, or adds it. `op` is as in `Edit`."""
+    """Yield the edit that sets `values` on the operation `op` of `resource`, or adds that.
+
+    `op` is as in `Edit`.
+    """
     edit = Edit("op", resource.id, op, "", "")
     action, _, interval = op.partition("/")
     elements = cib.elements(resource.element, edit)

@@ -53,11 +53,13 @@ def colocation(site: Site, follower: str, leader: Resource) -> Edits:
 
 
 def _refuse_one_group(site: Site, first: str, second: str) -> None:
+    """Raise ByHand if the resources `first` and `second` are in one group."""
     if site.cib.root.xpath("//group[*/@id=$first][*/@id=$second]", first=first, second=second):
         raise ByHand("both are in one group")
 
 
 def _xml(element: Element) -> str:
+    """Return the XML of `element` without space between tags, and without the mark of its file."""
     element = deepcopy(element)
     etree.strip_attributes(element, FROM_FILE)
     return re.sub(r">\s+<", "><", etree.tostring(element, encoding="unicode", with_tail=False))

@@ -28,7 +28,10 @@ class Fix:
 
     @property
     def kind(self) -> Literal["plain", "choice", "by hand"]:
-        """A plain fix has one right value, and nothing stops, moves or restarts for it."""
+        """The kind of the fix: "by hand" without edits, "choice" with a price, or else "plain".
+
+        A plain fix has one right value, and nothing stops, moves or restarts for it.
+        """
         if not self.edits:
             return "by hand"
         return "choice" if self.price else "plain"

@@ -76,6 +76,7 @@ def sound_handlers(site: Site, drbd: Drbd) -> Edits:
 
 
 def _require_clone(site: Site, drbd: Drbd) -> None:
+    """Raise Harmful if `drbd` becomes primary by auto-promote, without a Pacemaker clone."""
     if _replicas_of(site, drbd):
         return
     is_mounted = any(drbd is used for _, used in storage_dependencies.promoters(site))
@@ -88,17 +89,20 @@ def _require_clone(site: Site, drbd: Drbd) -> None:
 
 
 def _require_same_names(site: Site, drbd: Drbd) -> None:
+    """Raise Harmful unless `drbd` names its hosts as Pacemaker names the nodes."""
     if replication.other_spellings(site, drbd) or drbd.section["floating"]:
         why = f"the handler needs Pacemaker's names of the nodes in {drbd.name}"
         raise Harmful(why, USE_SAME_NAMES)
 
 
 def _require_version(site: Site, drbd: Drbd) -> None:
+    """Raise ByHand if the files leave in doubt which version of DRBD runs `drbd`."""
     if replication.is_version_in_doubt(site, drbd):
         raise ByHand("the files do not show DRBD's version; `quorate collect` reads it")
 
 
 def _replicas_of(site: Site, drbd: Drbd) -> list[Resource]:
+    """Return Pacemaker's primitives that manage the DRBD resource `drbd`."""
     return [replica for replica, managed in site.managed if managed is drbd]
 
 

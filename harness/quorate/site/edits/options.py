@@ -25,7 +25,7 @@ def stated_option(site: Site, value: Value) -> Edit:
 
 
 def moved_option(site: Site, removal: Edit, kind: str, name: str) -> Edits:
-    """Yield the edit that gives the value of `removal` another `kind` or `name`, and `removal`."""
+    """Yield the edits that move the value of `removal` to the setting `name` of `kind`."""
     for edit in cib_value(site, kind, removal.owner, name, removal.old):
         if edit.old:
             raise ByHand(f"{name} has another value, too")
