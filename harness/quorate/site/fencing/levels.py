@@ -89,7 +89,7 @@ def levels_of(site: Site, node: str) -> list[Element]:
 
 
 def owners(site: Site) -> dict[tuple[str, ...], str]:
-    """Return the first node that each outlet is given to."""
+    """Return the node that each outlet of a fence device belongs to: the first that has it."""
     return _setup(site).owners
 
 
@@ -105,12 +105,12 @@ def own_timeout(site: Site, device: Resource) -> str:
 
 
 def too_slow(site: Site, device: Resource) -> Iterator[Defect]:
-    """Yield a defect if the agent waits until its timeout."""
+    """Yield a defect if the agent of `device` is told to wait as long as its timeout, or longer."""
     return rules.too_slow(_setup(site), device)
 
 
 def misdirected(site: Site, device: Resource, node: str) -> Iterator[Defect]:
-    """Yield why a device switches another machine than the node, or none."""
+    """Yield a defect if `device` would switch off another machine than `node`, or none at all."""
     return rules.misdirected(_setup(site), device, node)
 
 

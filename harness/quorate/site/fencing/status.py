@@ -69,7 +69,10 @@ def complaint(site: Site, answer: Answer) -> str:
 
 
 def is_status(code: int, text: str) -> bool:
-    """Return whether an agent has told the power. 2 is also Python's status for a bad call."""
+    """Return whether a fence agent's exit `code` and output `text` report power on or off.
+
+    The code 2 for "off" is also Python's status for a bad call.
+    """
     return code == ON or (code == OFF and text.lower().endswith("off"))
 
 
@@ -90,9 +93,10 @@ def refusals(site: Site, device: str, target: str, able: Collection[str]) -> lis
 
 
 def is_in_doubt(site: Site, device: str, target: str, able: Collection[str]) -> bool:
-    """Return whether `device` has failed all nodes in `able`, or so has `target`'s last fencing."""
+    """Return whether `device` failed on all nodes in `able`, or `target`'s last fencing did."""
 
     def doubts(node: str) -> bool:
+        """Return whether `device` has failed on `node`, or did not report `target` as on there."""
         answer = answers(site).get((device, target, node))
         return (device, node) in site.cib.failed or bool(answer and answer.code != ON)
 
