@@ -19,7 +19,10 @@ IN_DOUBT = "The files leave a doubt whether it is needed."
 def fix_for(
     site: Site, rule: Rule, hits: Sequence[Hit], hide: Callable[[str], str] = masked
 ) -> Fix:
-    """Return the fix for some `hits` of `rule`. An edit with a value that `hide` hides is none."""
+    """Return one fix for all `hits` of `rule`.
+
+    An edit with a value that `hide` would mask is left to a person.
+    """
     return joined(site, rule, [_fix_of_hit(rule, hit, hide) for hit in hits])
 
 
@@ -40,10 +43,12 @@ def joined(site: Site, rule: Rule, fixes: Sequence[Fix]) -> Fix:
 
 
 def _distinct(texts: Iterable[str]) -> list[str]:
+    """Return `texts` in their order, without empty and repeated ones."""
     return list(dict.fromkeys(filter(None, texts)))
 
 
 def _fix_of_hit(rule: Rule, hit: Hit, hide: Callable[[str], str]) -> Fix:
+    """Return the fix for `hit`: its edits and their price, or else why a person must do it."""
     if not (rule.fix and hit.edits):
         return Fix(rule.name)
     try:
@@ -64,6 +69,7 @@ def _fix_of_hit(rule: Rule, hit: Hit, hide: Callable[[str], str]) -> Fix:
 
 
 def _may_hold_secret(edit: Edit, hide: Callable[[str], str]) -> bool:
+    """Return whether a value of `edit` may be a secret, or cannot be printed safely."""
     if edit.kind == "file":
         return False
     values = (edit.old, edit.new)
@@ -71,7 +77,7 @@ def _may_hold_secret(edit: Edit, hide: Callable[[str], str]) -> bool:
 
 
 def precautions(site: Site) -> Iterator[Fix]:
-    """Yield a choice for each setting of the nodes that a rule asks for, and no file shows."""
+    """Yield an optional fix for each node setting that a rule asks for, and that no file shows."""
     if not site.cib.whole:
         return
     for rule_name, hit in protection.unseen_settings(site):

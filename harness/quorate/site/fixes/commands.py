@@ -62,7 +62,7 @@ def command_for(site: Site, edit: Edit) -> list[str]:
 
 
 def command(edit: Edit, tool: Tool = "pacemaker", fence_devices: Collection[str] = ()) -> list[str]:
-    """Return the words of the command for `edit`; none if quorate-edit makes it itself."""
+    """Return the words of the command of `tool` that makes `edit`; none if quorate-edit does it."""
     if edit.kind == "service":
         return ["systemctl", edit.new.removesuffix("d"), edit.name]
     if re.search(r'role="?(Master|Slave)', edit.new):  # pcs and crmsh would write newer words
@@ -81,6 +81,7 @@ def command(edit: Edit, tool: Tool = "pacemaker", fence_devices: Collection[str]
 
 
 def _form_for_value(edit: Edit, tool: Tool) -> str:
+    """Return the template of the command that sets or deletes the value of `edit` with `tool`."""
     forms = {"pcs": IN_PCS, "crmsh": IN_CRMSH}.get(tool, {})
     if edit.kind in forms and re.fullmatch(r"[\w.:]+", edit.new):
         return forms[edit.kind]
@@ -90,6 +91,7 @@ def _form_for_value(edit: Edit, tool: Tool) -> str:
 
 
 def _operation_in_pcs(edit: Edit) -> list[str]:
+    """Return the words of the pcs command that adds or updates an operation; none if pcs cannot."""
     action, _, interval = edit.name.partition("/")
     if not edit.new:
         return []
@@ -101,6 +103,7 @@ def _operation_in_pcs(edit: Edit) -> list[str]:
 
 
 def _operation_in_crmsh(edit: Edit) -> list[str]:
+    """Return the words of the crm command that sets one value of an operation, or none."""
     action, _, interval = edit.name.partition("/")
     changed = {*edit.new.split()} - {*edit.old.split()}
     sets_one_value = len(changed) == 1 and 0 < edit.old.count("=") <= edit.new.count("=")
@@ -111,6 +114,7 @@ def _operation_in_crmsh(edit: Edit) -> list[str]:
 
 
 def _operation_in_cibadmin(edit: Edit) -> list[str]:
+    """Return the words of the cibadmin command that adds, replaces or deletes an operation."""
     action, _, interval = edit.name.partition("/")
     xpath = f'//primitive[@id="{edit.owner}"]/operations/op[@name="{action}"]'
     if interval:
@@ -131,6 +135,7 @@ def operation_of(edit: Edit) -> etree._Element:
 
 
 def _constraint_command(edit: Edit, tool: Tool) -> list[str]:
+    """Return the words of the command of `tool` that adds or deletes the constraint of `edit`."""
     element = etree.fromstring(edit.new or edit.old)
     if edit.new:
         words = [] if tool == "pacemaker" else statement(element, tool).split()
@@ -161,6 +166,7 @@ def statement(constraint: etree._Element, tool: Tool) -> str:
 
 
 def _order(name: str, unsaid: dict[str, str], tool: Tool) -> str:
+    """Return the order `name` in the syntax of `tool`, popping what it uses of `unsaid`."""
     first, then = unsaid.pop("first", ""), unsaid.pop("then", "")
     first_action = unsaid.pop("first-action", "start")
     then_action = unsaid.pop("then-action", first_action)
@@ -172,6 +178,7 @@ def _order(name: str, unsaid: dict[str, str], tool: Tool) -> str:
 
 
 def _colocation(name: str, unsaid: dict[str, str], tool: Tool) -> str:
+    """Return the colocation `name` in the syntax of `tool`, popping what it uses of `unsaid`."""
     follower, leader = unsaid.pop("rsc", ""), unsaid.pop("with-rsc", "")
     role = unsaid.pop("with-rsc-role", "")
     if tool == "pcs":
@@ -180,6 +187,7 @@ def _colocation(name: str, unsaid: dict[str, str], tool: Tool) -> str:
 
 
 def _location(name: str, unsaid: dict[str, str], tool: Tool) -> str:
+    """Return the location `name` in the syntax of `tool`, popping what it uses of `unsaid`."""
     resource, node, score = (unsaid.pop(key, "") for key in ("rsc", "node", "score"))
     option = _take_option(unsaid, "resource-discovery")
     if tool == "pcs":
@@ -188,5 +196,6 @@ def _location(name: str, unsaid: dict[str, str], tool: Tool) -> str:
 
 
 def _take_option(unsaid: dict[str, str], key: str) -> str:
+    """Remove `key` from the attributes `unsaid`, and return `key=value`; "" if it has no value."""
     value = unsaid.pop(key, "")
     return f"{key}={value}" if value else ""

@@ -76,11 +76,13 @@ class Copy:
         return new
 
     def _text(self, name: str) -> str:
+        """Return the text of the file `name` with the edits made so far."""
         if name in self.changed:
             return self.changed[name] or ""
         return self.original(name)
 
     def _editable(self, *kinds: str) -> list[Source]:
+        """Return the sources of `kinds`. Raise Stop if one is pasted text or has zero bytes."""
         sources = self.site.files.of(*kinds)
         for source in sources:
             if source.is_post or "\0" in self._text(source.name):
@@ -113,6 +115,7 @@ class Copy:
         return f"{self._text(name).rstrip()}\n{shlex.join(command_for(self.site, edit))}\n"
 
     def _edit_options(self, edit: Edit) -> None:
+        """Write the option of `edit` into the files. Raise Stop if its old value differs."""
         for names in self._files_read_together(edit):
             files = {name: self._text(name) for name in names}
             if not texts.values(files, edit) <= {edit.old, edit.new}:
@@ -130,7 +133,7 @@ class Copy:
         return [[name] for node in edit.nodes for name in self._files_of(node, pattern)]
 
     def _forget_what_was_loaded(self, edit: Edit) -> None:
-        """Drop the outputs that say nothing of the time after the reload for `edit`."""
+        """Drop the outputs of DRBD's or Corosync's loaded values, if `edit` would outdate them."""
         if is_for_kernel(edit):
             output = "running/drbdsetup-show.out"
         elif edit.kind == "corosync":
@@ -146,6 +149,7 @@ class Copy:
                 yield name
 
     def _edit_node(self, edit: Edit, node: str) -> None:
+        """Make `edit` in the files of `node`: a kernel value, a unit's state or a new file."""
         if edit.kind == "kernel":
             for name in self._files_of(node, PurePosixPath(edit.name).name):
                 self.changed[name] = f"{edit.new}\n"

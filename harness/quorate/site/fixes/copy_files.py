@@ -19,7 +19,7 @@ from quorate.site.read.walk import ARCHIVE, PACKED, FoundFile, Walk
 
 
 def root_of(paths: Sequence[Path]) -> Path:
-    """Return the folder or archive that the copy of `paths` stands for."""
+    """Return the deepest folder or archive that holds all `paths`. The copy mirrors it."""
     folders = (
         path if path.is_dir() or ARCHIVE.search(path.name) else path.parent for path in paths
     )
@@ -27,7 +27,10 @@ def root_of(paths: Sequence[Path]) -> Path:
 
 
 def inner(name: str, root: Path) -> str:
-    """Return the path of a file in the copy. No name from an archive leads out of that."""
+    """Return the path of the file `name` relative to `root`, without any `..`.
+
+    So no name from an archive leads out of the copy.
+    """
     return "/".join(part for part in Path(os.path.relpath(name, root)).parts if part != "..")
 
 
@@ -70,6 +73,7 @@ def _read_originals(copy: Copy, paths: Sequence[Path]) -> tuple[dict[str, str], 
     modes: dict[str, int] = {}
 
     def visit(file: FoundFile) -> None:
+        """Store the text and the mode of `file`, if the check has read that file."""
         if file.name not in texts:
             return
         with walk.unpacked(file) as stream:
@@ -89,6 +93,7 @@ def _read_originals(copy: Copy, paths: Sequence[Path]) -> tuple[dict[str, str], 
 
 
 def _write(file: Path, text: str, mode: int) -> None:
+    """Write `text` to `file` with `mode`, compressed if the file's suffix asks for that."""
     open_file = PACKED.get(file.suffix, open)
     with open_file(_with_folder(file), "wb") as stream:
         stream.write(text.encode(errors="surrogateescape"))
@@ -96,6 +101,7 @@ def _write(file: Path, text: str, mode: int) -> None:
 
 
 def _with_folder(file: Path) -> Path:
+    """Create the parent folder of `file`, and return `file`."""
     file.parent.mkdir(parents=True, exist_ok=True)
     return file
 

@@ -80,10 +80,12 @@ def _span(text: str, stated: Statement) -> tuple[int, int]:
 
 
 def _pair(name: str, value: str) -> str:
+    """Return `name=value` for crmsh, with quotes around the value if it needs them."""
     return f"{name}={value}" if re.fullmatch(r"[\w.:/+-]+", value) else f'{name}="{value}"'
 
 
 def _edited_statement(text: str, edit: Edit) -> str:
+    """Return the crmsh statement `text` with `edit` made; "" if `edit` deletes the constraint."""
     if edit.kind == "constraint":
         return ""
     if edit.kind != "op":
@@ -108,6 +110,7 @@ def _parts_for(text: str, edit: Edit) -> list[_Part]:
 
 
 def _operation_name(operation: _Part) -> str:
+    """Return the name by which an `Edit` refers to the `op` part `operation` of a statement."""
     pairs = (word[0].replace('"', "").partition("=") for word in operation.words)
     values = {name: value for name, _, value in pairs}
     return cib.name_of(values | {"name": operation.words[1][0]})

@@ -29,7 +29,7 @@ class Line(NamedTuple):
 
     @property
     def is_public(self) -> bool:
-        """Whether it can be shown as it is."""
+        """Whether the line has nothing that must be masked."""
         return self.text == self.masked
 
 
@@ -59,6 +59,7 @@ def diff(copy: Copy, root: Path, secrets: Secrets) -> str:
 
 
 def _lines(text: str, masked_text: str, secrets: Secrets | None) -> list[Line]:
+    """Return each line of `text` paired with its form in `masked_text`, also without `secrets`."""
     if secrets:
         masked_text = secrets.hide_known(masked_text)
     lines, masked_lines = split_lines(text), split_lines(masked_text)
@@ -101,7 +102,7 @@ def _hunk_lines(old: Sequence[Line], new: Sequence[Line]) -> Iterator[Line]:
 
 
 def _compare(old: Sequence[Line], new: Sequence[Line]) -> Iterator[tuple[bool, Hunk]]:
-    """Yield the stretches of two texts, each after whether it is equal in both."""
+    """Yield each stretch of lines of `old` and `new` as a pair: whether it is equal, its ranges."""
     old_texts, new_texts = [line.text for line in old], [line.text for line in new]
     for kind, *bounds in difflib.SequenceMatcher(None, old_texts, new_texts).get_opcodes():
         yield kind == "equal", Hunk(range(*bounds[:2]), range(*bounds[2:]))
@@ -136,6 +137,7 @@ def _context_lines(lines: Sequence[Line], changed: range) -> int:
 
 
 def _signed(sign: str, lines: Sequence[Line]) -> Iterator[Line]:
+    """Yield `lines` with the diff's `sign` before each."""
     return (Line(sign + line.text, sign + line.masked) for line in lines)
 
 
@@ -146,4 +148,5 @@ def _format_range(lines: range) -> str:
 
 
 def _with_end(line: str) -> str:
+    """Return `line`, with a diff's "No newline at end of file" if it lacks its line feed."""
     return line if line.endswith("\n") else f"{line}\n\\ No newline at end of file\n"

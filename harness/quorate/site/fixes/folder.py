@@ -51,6 +51,7 @@ def read(folder: Path) -> Written | None:
 
 
 def _fix(data: dict[str, Any]) -> Fix:
+    """Return the `Fix` that the JSON `data` describes."""
     edits = []
     for stored in data["edits"]:
         tuples = {key: tuple(stored[key]) for key in ("nodes", "resources")}
@@ -78,7 +79,9 @@ def digest_of(folder: Path) -> str:
 
 @contextmanager
 def renewed(new: Path, paths: Sequence[Path]) -> Iterator[Path]:
-    """Yield an empty folder. If it gets files, it then takes the place of `new`.
+    """Yield an empty temporary folder, which replaces the folder `new` after the block.
+
+    If it gets no files, `new` is only removed.
 
     Raises:
         InputError: `new` has something that `--fixes` has not written, or overlaps with `paths`.
@@ -105,6 +108,7 @@ def renewed(new: Path, paths: Sequence[Path]) -> Iterator[Path]:
 
 
 def _check_replaceable(new: Path) -> None:
+    """Raise InputError if the folder `new` has a file that `--fixes` did not write as it is."""
     if not new.exists() or (new.is_dir() and not any(new.iterdir())):
         return
     contents = new / FIXES / CONTENTS
@@ -131,7 +135,7 @@ def _is_unedited_without_contents(new: Path) -> bool:
 
 
 def write_steps(written: Written, steps: Sequence[Step], folder: Path) -> None:
-    """Write the steps as data, and all that they need on a node."""
+    """Write `steps` and their fixes as JSON into `folder`, with the programs that they need."""
     data = {
         "digest": written.digest,
         "fixes": [*map(plain, written.fixes)],
@@ -153,6 +157,7 @@ def write_steps(written: Written, steps: Sequence[Step], folder: Path) -> None:
 
 
 def _plain_step(step: Step) -> dict[str, Any]:
+    """Return the JSON form of `step`."""
     return {
         "title": step.title,
         "rules": step.rules,
@@ -162,5 +167,6 @@ def _plain_step(step: Step) -> dict[str, Any]:
 
 
 def _write_program(file: Path, content: bytes) -> None:
+    """Write `content` to `file`, and make the file executable."""
     file.write_bytes(content)
     file.chmod(0o755)

@@ -41,7 +41,10 @@ class Masker:
             outgoing.with_numbered_secrets(source.text, "", self._shared_secrets)
 
     def mask(self, name: str, text: str) -> str:
-        """Return `text`, a version of the file `name`. A file that a fix adds has no secret."""
+        """Return `text`, a version of the file `name`, with its secrets masked.
+
+        A file that a fix adds has no secret.
+        """
         if name not in self._kinds:
             return text
         plain = with_line_feeds(text)
@@ -50,6 +53,7 @@ class Masker:
         return text if masked_text == plain else with_line_ends_of(text, masked_text)
 
     def _mask_by_kind(self, name: str, text: str) -> str:
+        """Return `text` with its secrets masked, as fits the kind of the file `name`."""
         kinds = self._kinds[name]
         if name in self._posts:  # there, # may be root's prompt
             return self._secrets.hide_known(self._mask_commands(text))
@@ -61,6 +65,7 @@ class Masker:
         return outgoing.configuration(text)
 
     def _mask_commands(self, text: str) -> str:
+        """Return the commands in `text` with masks for descriptions, secrets and unknown values."""
         text = DESCRIPTION.sub(lambda match: _mask_value(match[0]), text)
         for pattern in self._unknown_settings:
             text = pattern.sub(_mask_setting, text)
@@ -70,13 +75,14 @@ class Masker:
 
     @cached_property
     def _secrets(self) -> Secrets:
+        """The secrets in all files of the site."""
         texts = (source.text for source in self._site.files.sources)
         names = (*self._site.nodes, *self._site.cib.resources)
         return Secrets(texts, " ".join((outgoing.JOURNAL, *names)))
 
     @cached_property
     def _unknown_settings(self) -> list[re.Pattern[str]]:
-        """The forms in which commands set each value that is not known to be harmless."""
+        """The patterns that find, in commands, each CIB value that is not known to be harmless."""
         by_value, by_name = set(), set()
         for cib in self._site.cibs:
             compared = {rule.get("attribute") for rule in cib.root.iterfind(".//*[@attribute]")}
@@ -96,6 +102,7 @@ class Masker:
 
 
 def _mask_setting(match: re.Match[str]) -> str:
+    """Return the text of `match` with a mask in place of its group `secret`."""
     start, end = match.span("secret")
     before, after = match.string[match.start() : start], match.string[end : match.end()]
     return before + _mask_value(match["secret"]) + after

@@ -38,7 +38,10 @@ class Route:
 
 
 def first_guess(fixes: Sequence[Fix]) -> Route:
-    """Return an order without the scheduler: first the edits that keep resources where they are."""
+    """Return an order for the CIB edits of `fixes`, guessed without asking the scheduler.
+
+    The edits that keep resources where they are come first.
+    """
     edits = dict.fromkeys(edit for fix in fixes for edit in fix.edits if edit.kind in IN_CIB)
     return Route(sorted(edits, key=lambda edit: not (_is_timer(edit) or _holds_in_place(edit))))
 
@@ -86,7 +89,10 @@ def _is_timer(edit: Edit) -> bool:
 
 
 def _holds_in_place(edit: Edit) -> bool:
-    """Return whether `edit` can undo no other one's effect, so that one answer covers many."""
+    """Return whether `edit` only keeps resources in place, as an order or more stickiness does.
+
+    Such edits cannot undo each other's effect, so one answer of the scheduler covers many.
+    """
     if edit.kind == "constraint":
         return edit.new.startswith("<rsc_order ")
     if edit.kind not in ("meta", "default"):
@@ -108,7 +114,7 @@ class _Stage:
     """What the last lines have caused."""
 
     def after(self, edits: Sequence[Edit]) -> _Stage:
-        """Return the stage that follows if Pacemaker gets `edits` at once."""
+        """Return the cluster's state and Pacemaker's actions after it gets all `edits` at once."""
         if not edits:
             return replace(self, actions=[])
         text = etree.tostring(self.site.cib.root, encoding="unicode")
@@ -146,9 +152,13 @@ def _without_digests(state: State) -> State:
 
 
 def _ready(waiting: Sequence[Edit], fixes: Sequence[Fix]) -> list[Edit]:
-    """Return the `waiting` edits that may be next: a fix adds a constraint, then deletes one."""
+    """Return the `waiting` edits that need no other waiting edit of their fix to be made first.
+
+    For example, a fix adds a constraint before it deletes one.
+    """
 
     def shape(edit: Edit) -> tuple[str, str, bool]:
+        """Return a key that is equal for those edits of a fix whose order does not matter."""
         return edit.kind, "" if edit.kind == "constraint" else edit.name, bool(edit.new)
 
     blocked, unmade = set(), set(waiting)
@@ -177,7 +187,10 @@ def _calmest(stage: _Stage, edits: Sequence[Edit], needed: Sequence[Action]) -> 
 def _undone(
     stage: _Stage, asked: Sequence[Edit], holding: Sequence[Edit]
 ) -> Iterator[tuple[Edit, list[Action]]]:
-    """Yield each undo after which Pacemaker acts. `holding` were made before `asked`."""
+    """Simulate undoing `asked`, then `holding`; yield each undo that causes actions, with those.
+
+    `holding` were made before `asked`.
+    """
     for edits in (asked, holding):
         undoing = [edit.undo for edit in reversed(edits)]
         if edits is holding and not stage.after(undoing).actions:

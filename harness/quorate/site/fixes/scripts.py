@@ -74,6 +74,7 @@ def requirements(edits: Sequence[Edit]) -> list[str]:
 
 
 def _facts_for(edit: Edit) -> Iterator[str]:
+    """Yield what a node must have for `edit`, such as `drbd 8` or a version of Pacemaker."""
     if edit.kind == "file" and edit.hint:  # the wrapper
         yield "drbd 8"
     elif edit.kind == "drbd" and edit.owner == "handlers":
@@ -85,6 +86,7 @@ def _facts_for(edit: Edit) -> Iterator[str]:
 
 
 def _facts_for_handler(program: str) -> Iterator[str]:
+    """Yield what a node must have for the DRBD handler `program`: a DRBD version, and the file."""
     if script := DRBDS_SCRIPT.fullmatch(program):
         yield "drbd 9" if script["for_9"] else "drbd 8"
     elif program == installed_wrappers.PATH:

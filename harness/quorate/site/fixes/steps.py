@@ -60,6 +60,7 @@ def in_order(edits: Iterable[Edit]) -> list[Edit]:
     """Return `edits` in the order in which they are made."""
 
     def rank(edit: Edit) -> tuple[int, int]:
+        """Return the sort key of `edit`: its step, then its position within that step."""
         within_layer = edit.position if edit.kind in IN_CIB else ON_NODES.index(edit.kind)
         return [*TITLES].index(layer_of(edit)), within_layer
 
@@ -128,7 +129,10 @@ class _Writer:
     waits: bool
 
     def blocks(self, edits: Sequence[Edit], *, is_undo: bool) -> Iterator[Block]:
-        """Yield one block for all nodes that get the same of `edits`, then what loads them."""
+        """Yield the shell blocks that make or undo `edits`, then those that load the changes.
+
+        Nodes that get the same edits share one block.
+        """
         by_node: dict[str, list[Edit]] = {}
         for edit in edits:
             for node in edit.nodes or self.nodes[:1]:
@@ -143,6 +147,7 @@ class _Writer:
         yield from _loading_blocks(edits, tuple(by_node), is_undo=is_undo)
 
     def _lines(self, edits: Sequence[Edit], *, is_undo: bool) -> Iterator[str]:
+        """Yield the lines of the shell script that makes or undoes `edits` on one node."""
         if not is_undo:
             yield from scripts.requirements(edits)
         heading = ""
@@ -160,6 +165,7 @@ class _Writer:
         yield from scripts.systemd_reload(edits)
 
     def _edit_line(self, edit: Edit, *, is_undo: bool) -> str:
+        """Return the call of `./quorate-edit` that makes `edit`."""
         options = {
             "--from": compared(edit).old,
             "--to": compared(edit).new,

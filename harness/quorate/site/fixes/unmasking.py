@@ -24,7 +24,7 @@ from quorate.site.site import Site
 
 
 def unmasked(new: Files, old: Files, old_paths: Sequence[Path]) -> Files:
-    """Return `new` with what `old` has in place of its masks, if `--fixes` has written it."""
+    """Return `new` with its masked secrets restored from `old`, if `--fixes` has written `new`."""
     written = folder.read(Path(new.name))
     if not written:
         return new
@@ -50,6 +50,7 @@ def unmasked(new: Files, old: Files, old_paths: Sequence[Path]) -> Files:
 
 
 def _with_old_digests(new: Files, old: Files, old_name_of: dict[str, str]) -> Files:
+    """Return `new` with the digests from `old` of the files that `--fixes` did not copy."""
     digests = dict(new.digests)
     for name in new.skipped.get(NOT_COPIED, ()):
         if digest := old.digests.get(old_name_of.get(name, "")):

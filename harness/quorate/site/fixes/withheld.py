@@ -35,15 +35,18 @@ def why_withheld(site: Site, edits: Sequence[Edit]) -> str:
 
 @once
 def _unloaded_in_drbd(site: Site) -> list[Drift]:
+    """Return the differences between DRBD's files and what the nodes have loaded."""
     return [*drbd.not_loaded(site)]
 
 
 def _has_other_drbd_changes(site: Site, edits: Sequence[Edit]) -> bool:
+    """Return whether DRBD's files have changes that are not loaded, beyond what `edits` replace."""
     sections = (part for copy in site.drbd_copies for part in (copy.common, copy.section))
     return _differs_beside(edits, _unloaded_in_drbd(site), sections)
 
 
 def _has_other_corosync_changes(site: Site, edits: Sequence[Edit]) -> bool:
+    """Return whether corosync.conf has changes that are not loaded, beyond what `edits` replace."""
     files = (copy.file for copy in site.corosyncs)
     return _differs_beside(edits, [*corosync.not_loaded(site)], files)
 

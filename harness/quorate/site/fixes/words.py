@@ -42,6 +42,7 @@ def listed(words: Sequence[str]) -> str:
 
 
 def _to_type(site: Site, edits: list[Edit]) -> Iterator[str]:
+    """Yield the sentences that tell which commands to type for `edits`, and on which nodes."""
     for nodes, their_edits in groupby(edits, lambda edit: edit.nodes):
         commands = listed([f"`{shlex.join(command_for(site, edit))}`" for edit in their_edits])
         yield f"On {listed(nodes)}, type {commands}." if nodes else f"Type {commands}."
@@ -66,6 +67,7 @@ def _to_write(site: Site, edits: list[Edit]) -> Iterator[str]:
 
 
 def _phrase(site: Site, edit: Edit) -> str:
+    """Return the instruction for making `edit` by hand, as "write `token: 3000` in ..."."""
     if edit.kind == "kernel":
         return f"type `echo {edit.new} > {edit.name}`"
     if edit.kind == "file" and edit.hint:

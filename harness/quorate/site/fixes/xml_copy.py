@@ -32,10 +32,12 @@ def in_xml(text: str, edit: Edit) -> str:
 
 
 def _serialise_children(root: Element) -> str:
+    """Return the XML inside `root`, the `<all>` element that was wrapped around a file."""
     return etree.tostring(root, encoding="unicode").removeprefix("<all>").removesuffix("</all>")
 
 
 def _edit_tree(root: Element, edit: Edit) -> None:
+    """Make `edit` in the XML tree `root`: set or remove a value, an operation or a constraint."""
     owner = cib.owner_in(root, edit)
     existing = cib.elements(owner, edit)
     if owner is None:
@@ -54,6 +56,7 @@ def _edit_tree(root: Element, edit: Edit) -> None:
 
 
 def _set_operation(owner: Element, existing: list[Element], edit: Edit) -> None:
+    """Set the values of `edit` on the `existing` operation, or add the operation to `owner`."""
     if existing:
         for pair in sorted({*edit.new.split()} - {*edit.old.split()}):
             existing[0].set(*pair.split("="))
@@ -64,6 +67,7 @@ def _set_operation(owner: Element, existing: list[Element], edit: Edit) -> None:
 
 
 def _set_value(owner: Element, existing: list[Element], edit: Edit) -> None:
+    """Set the value of `edit` on the `existing` nvpairs, or add an nvpair to `owner`."""
     for element in existing:
         element.set("value", edit.new)
     if not existing:
@@ -77,11 +81,13 @@ def _set_value(owner: Element, existing: list[Element], edit: Edit) -> None:
 
 
 def _space_before(element: Element) -> str:
+    """Return the white space that stands before `element` in its document."""
     previous, parent = element.getprevious(), element.getparent()
     return (previous.tail if previous is not None else getattr(parent, "text", "")) or ""
 
 
 def _append(parent: Element, element: Element) -> Element:
+    """Append `element` to `parent`, indented as its siblings are, and return `element`."""
     if len(parent):
         element.tail, parent[-1].tail = parent[-1].tail, _space_before(parent[-1])
     else:
@@ -92,6 +98,7 @@ def _append(parent: Element, element: Element) -> Element:
 
 
 def _remove(element: Element) -> None:
+    """Remove `element` from its parent, and keep the indentation of what follows."""
     previous, parent = element.getprevious(), element.getparent()
     if previous is not None:
         previous.tail = element.tail

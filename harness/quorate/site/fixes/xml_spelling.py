@@ -51,6 +51,7 @@ def _respelled(spelled: str, old: str, new: str) -> str:
     values: dict[str, str] = {name: value for name, _, value in changed}
 
     def with_new_value(attribute: re.Match[str]) -> str:
+        """Return the matched XML `attribute` as it was spelled, but with its new value."""
         name, equals, value = attribute.groups("")
         return name + equals + values.get(name, value)
 
