@@ -22,7 +22,10 @@ class Preference(NamedTuple):
 
 
 def preference(site: Site, end: End) -> Preference | None:
-    """Return the preference of a resource or of its promoted role; None if all nodes are equal."""
+    """Return the node that the resource of `end` prefers, and by how much; None if all are equal.
+
+    For a promoted `end`, that is the preference of the promoted role.
+    """
     lasting = [
         location
         for location in locations.scores_of(site, end.id)
@@ -64,7 +67,7 @@ def companion_preferences(site: Site, resource: Resource) -> list[Preference]:
 
 
 def after_loss(site: Site, now: State, node: str, moved: Collection[str]) -> list[str]:
-    """Return which of the resources that leave a lost node go back to it.
+    """Return which of the `moved` resources go back to the lost `node` when that node returns.
 
     Raises:
         tools.Failed: crm_simulate gives no result.

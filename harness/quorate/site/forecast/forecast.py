@@ -84,7 +84,9 @@ def is_possible(site: Site) -> bool:
 
 @once
 def power_cuts(site: Site) -> list[Forecast]:
-    """Return the forecast for the loss of each node. The rules read it, too.
+    """Return the forecast for a power cut of each online node.
+
+    The rules read it, too.
 
     Raises:
         tools.Failed: crm_simulate gives no result.
@@ -93,6 +95,7 @@ def power_cuts(site: Site) -> list[Forecast]:
 
 
 def _simulate_power_cuts(site: Site, now: State) -> list[Forecast]:
+    """Return the forecast for a power cut of each node that is online in the state `now`."""
     cuts = [_prepare_power_cut(site, now, node) for node in site.nodes if node in now.online]
     return _simulate_all(site, now, cuts)
 
@@ -115,7 +118,7 @@ def forecasts(site: Site, now: State) -> list[Forecast]:
 
 
 def _with_sequel(site: Site, now: State, forecast: Forecast) -> Forecast:
-    """Return `forecast` with what the scheduler cannot see, and with what follows later.
+    """Return `forecast` with the caveats of drifts, the trouble at the next boot and the failback.
 
     No rule needs these, so `power_cuts` leaves them out.
     """
@@ -139,7 +142,7 @@ def _new_nodes(forecast: Forecast) -> dict[str, tuple[str, ...]]:
 
 
 def is_sure(site: Site, cut: Forecast) -> bool:
-    """Return whether nothing speaks against the recovery that a forecast shows."""
+    """Return whether the forecast `cut` has a known fencing, and no drift may spoil it."""
     doubts = (drift for drift in drifts(site) if drift.fails == "maybe")
     return cut.fencing != "unknown" and not any(
         doubt.shows(cut.nodes[0], _new_nodes(cut)) for doubt in doubts
@@ -147,6 +150,7 @@ def is_sure(site: Site, cut: Forecast) -> bool:
 
 
 def _simulate_all(site: Site, now: State, events: list[Forecast]) -> list[Forecast]:
+    """Ask the scheduler about all `events` in parallel, and return their finished forecasts."""
     with ThreadPoolExecutor(min(4, os.cpu_count() or 1)) as threads:
         return [*threads.map(lambda event: _simulate_event(site, now, event), events)]
 
@@ -220,7 +224,10 @@ def _is_doubtful(site: Site, now: State, device: Resource, node: str) -> bool:
 
 @once
 def _why_unreachable(site: Site) -> dict[tuple[str, str], str]:
-    """Return why no client would reach a resource on a node. The scheduler puts it there anyway."""
+    """Return why no client would reach a resource on a node, by resource id and node.
+
+    The scheduler puts it there anyway.
+    """
     failing = (drift for drift in drifts(site) if drift.fails == "yes")
     reasons = {(drift.resource, drift.node): drift.caveat for drift in failing}
     for barrier in reversed(reachability.barriers(site)):  # the first one of each counts
@@ -232,11 +239,13 @@ def _why_unreachable(site: Site) -> dict[tuple[str, str], str]:
 
 @once
 def _memory_mib(site: Site) -> dict[str, int]:
+    """Return the memory that each guest takes, by its id."""
     return {guest.id: site.memory_mib(guest) for guest in site.guests}
 
 
 @once
 def _maximum_mib(site: Site) -> dict[str, int]:
+    """Return the memory that each guest takes without its balloon, by its id."""
     return {guest.id: site.maximum_mib(guest) for guest in site.guests}
 
 

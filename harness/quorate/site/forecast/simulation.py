@@ -71,7 +71,9 @@ STARTS_FROM = WeakKeyDictionary[Site, State]()
 
 @once
 def present(site: Site) -> State:
-    """Return the state in the CIB, or else that after a boot and before any maintenance.
+    """Return the cluster's present state: that in the CIB, or else a simulated one after a boot.
+
+    The simulated boot comes before any maintenance.
 
     Raises:
         tools.Failed: crm_simulate is not installed, or refuses the CIB.
@@ -137,6 +139,7 @@ def _with_node_names(state: State, names: dict[str, str]) -> State:
     """Return a copy of `state` with other `names` for some nodes. Its CIB keeps the old ones."""
 
     def rename_nodes(nodes: list[str]) -> list[str]:
+        """Return `nodes` under their new names, sorted again if a name has changed."""
         new_nodes = [names.get(node, node) for node in nodes]
         return nodes if new_nodes == nodes else sorted(new_nodes)
 
@@ -154,7 +157,10 @@ def _with_node_names(state: State, names: dict[str, str]) -> State:
 def _lose_pings(
     site: Site, root: Element, lost: Collection[str], now: State
 ) -> dict[Copy, Obstacle]:
-    """Lower the attributes of pings to lost nodes. Whether that bans anything, the rules say."""
+    """Lower the ping attributes in `root` that fall with the `lost` nodes; return possible bans.
+
+    The location rules decide whether a lower value really bans anything.
+    """
     possible_bans = {}
     for name, points, targets in node_dependencies.falling_pings(site, lost, now.running):
         for state in root.iterfind("status/node_state"):
@@ -207,7 +213,10 @@ def _add_bans(root: Element, hindering: Iterable[Obstacle]) -> dict[Copy, Obstac
 
 
 def settle(site: Site, cib: bytes) -> State:
-    """Let Pacemaker work until all runs that should, or until nothing changes."""
+    """Simulate Pacemaker on `cib` until nothing is left to do, and return the final state.
+
+    It ends when all runs that should, or when nothing changes.
+    """
     root = etree.fromstring(cib)
     _drop_monitors(root)
     _drop_thresholds(root)

@@ -53,7 +53,9 @@ def _is_kept_off(site: Site, resource: Resource, node: str, barred: set[tuple[st
 def stand_ins(
     groups: list[list[str]], lost: Collection[str], standby: Collection[str]
 ) -> dict[str, str]:
-    """Return the node that plays each spare node's part, so that an event hits the first ones.
+    """Return a swap of names in each of `groups` that makes the lost or standby nodes its first.
+
+    The nodes of a group are interchangeable spare nodes.
 
     In the group [a, b], the loss of b gives {b: a, a: b}.
     """

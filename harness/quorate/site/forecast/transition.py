@@ -31,7 +31,7 @@ class Action:
 
 
 def state_after_change(new: Site, old: Site, now: State) -> State:
-    """Return the state after the old site, as it runs `now`, has got the new configuration.
+    """Return the state that the cluster `old` reaches from `now` with the configuration of `new`.
 
     Raises:
         tools.Failed: the scheduler gives no result.
@@ -118,7 +118,7 @@ def _take_status(root: Element, running: Element, known: dict[str, str]) -> None
 
 
 def _restore_rules(root: Element, new: Site) -> None:
-    """Put back the rules of `new` that `prepared` has disarmed.
+    """Put the location rules of `new` back into the CIB `root`, where `prepared` disarmed them.
 
     After a boot, a rule on an unknown attribute bans nothing. A real state has the attribute.
     """
@@ -139,6 +139,7 @@ def _drain(root: Element, node: Element) -> None:
 
 
 def _transient_attributes(element: Element) -> dict[str, str]:
+    """Return the transient node attributes below `element`, by their names."""
     pairs = element.iterfind(".//transient_attributes//nvpair")
     return {pair.get("name", ""): pair.get("value", "") for pair in pairs}
 
@@ -163,7 +164,7 @@ def _parameters(resource: Resource) -> dict[str, str]:
 
 
 def _outdate(history: Element) -> None:
-    """Note that a running resource was started with other parameters.
+    """Edit a running resource's `history` so that the scheduler sees its parameters as changed.
 
     The scheduler sees that by a digest. A real one also tells it whether the agent can reload.
     """
@@ -178,7 +179,10 @@ def _outdate(history: Element) -> None:
 
 
 def _forget_digests(history: Element) -> None:
-    """Keep a masked password from causing a restart. The digest of a monitor causes none."""
+    """Rewrite the starts in `history` as monitors, so that a masked password causes no restart.
+
+    The digest of a monitor causes none.
+    """
     for result in history.iterfind("lrm_rsc_op[@interval='0']"):
         operation, code = result.get("operation"), result.get("rc-code", "")
         if operation in ("start", "monitor", "promote") and code in ("0", "8"):

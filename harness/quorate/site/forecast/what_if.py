@@ -48,7 +48,9 @@ class Question:
         self._root = etree.fromstring(prepared(site))
 
     def obstacles(self) -> list[Element]:
-        """Return what must all go before the resource runs; nothing if that is not enough.
+        """Return the constraints and settings that keep the resource from running.
+
+        All of them must go. If that is not enough, the list is empty.
 
         A replica that starts counts, too: it is promoted in a later transition.
         """
@@ -59,19 +61,26 @@ class Question:
         stop = {(self._name, "")} & self._arrivals((), 0)
 
         def runs(arrivals: Arrivals) -> bool:
+            """Return whether `arrivals` start the resource or its replica, or no longer stop it."""
             return bool(stop - arrivals) or any(name in wanted for name, node in arrivals if node)
 
         return self._fewest_to_remove(self._suspects(names), runs)
 
     def attractions(self, node: str) -> list[Element]:
-        """Return what must all go before the resource no longer moves to a node."""
+        """Return the constraints and settings that make the resource move to `node`.
+
+        All of them must go before it no longer moves.
+        """
         suspects = self._suspects(self._companions)
         return self._fewest_to_remove(
             suspects, lambda arrivals: (self._name, node) not in arrivals, sticky=1
         )
 
     def hindrances(self, node: str) -> list[Element]:
-        """Return what must all go before the resource moves to a node."""
+        """Return the constraints and settings that keep the resource from moving to `node`.
+
+        All of them must go before it moves.
+        """
         names = self._companions | needed_by(self._site, self._name)
         suspects = self._suspects(names, f"{OF_RESOURCE} resource-stickiness")
         return self._fewest_to_remove(suspects, lambda arrivals: (self._name, node) in arrivals)
@@ -97,6 +106,7 @@ class Question:
         """
 
         def cures(elements: Collection[Element]) -> bool:
+            """Return whether the scheduler gives the wanted answer without `elements`."""
             return is_cured(self._arrivals(elements, sticky))
 
         if not suspects or cures(()) or not cures(suspects):
@@ -108,7 +118,10 @@ class Question:
         return suspects
 
     def _arrivals(self, without: Collection[Element], sticky: int) -> Arrivals:
-        """Return what the scheduler does `without` some elements, with a least stickiness."""
+        """Return the scheduler's starts, moves and stops for the CIB `without` some elements.
+
+        The default stickiness is set to `sticky` if the resource has less.
+        """
         root, ids = deepcopy(self._root), {element.get("id") for element in without}
         _remove(element for element in root.findall(".//*[@id]") if element.get("id") in ids)
         if sticky > self._site.cib.resources[self._name].meta["resource-stickiness"].number:
@@ -155,7 +168,7 @@ def needed_by(site: Site | None, name: str) -> set[str]:
 
 
 def may_start(cib: bytes, guest: Guest, schedule: Scheduler, *, may_resync: bool) -> bool:
-    """Return whether the guest, or its replica, starts if every timer and monitor favours it.
+    """Return whether the scheduler could start `guest` or its replica under the best conditions.
 
     Each replica gets a promotion score. Constraints that depend on the time or on an attribute go,
     and with `may_resync` those of the fence-peer handler.
@@ -203,6 +216,7 @@ def recheck_s(cib: bytes) -> float:
 
 
 def _site_of(cib: bytes) -> Site:
+    """Return a site that has only the CIB `cib`."""
     return Site(Files("the cluster", [Source("cib.xml", "cib", cib.decode(errors="replace"))]))
 
 
@@ -219,6 +233,7 @@ def _arrivals(root: Element, schedule: Scheduler, operations: str) -> Arrivals:
 
 
 def _parse_cib(text: bytes) -> Element:
+    """Return the root element of the CIB `text`. Raise NoAnswer if that is no valid XML."""
     try:
         return etree.fromstring(text, etree.XMLParser(resolve_entities=False))
     except etree.XMLSyntaxError as error:
@@ -231,6 +246,7 @@ def _pairs_named(root: Element, path: str, names: str) -> list[Element]:
 
 
 def _remove(elements: Iterable[Element]) -> None:
+    """Remove each of `elements` from its parent."""
     for element in elements:
         if (parent := element.getparent()) is not None:
             parent.remove(element)

@@ -56,7 +56,7 @@ def why_down(site: Site, resource: Resource, state: State) -> Why:
 
 
 def _join_reasons(site: Site, bars: list[Why]) -> Why:
-    """Return the reasons of all nodes as one.
+    """Return one reason that joins `bars`, the reasons that keep a resource from each node.
 
     An arbitrator's ban is no mistake. So a ban comes last, and is blamed only if it is alone.
     """
@@ -75,6 +75,7 @@ def _unmet_dependencies(site: Site, resource: Resource, state: State) -> Iterato
     """Yield what else may keep `resource` down although a node is free, the likeliest first."""
 
     def nodes(end: End) -> set[str]:
+        """Return the nodes on which the resource of `end` runs in the role of `end`."""
         return {*(state.running if end.promoted else state.active).get(end.id, ())}
 
     for end in site.constraints.requirements.leaders(resource.id):
