@@ -58,19 +58,19 @@ class Health:
 
     @property
     def status(self) -> Status:
-        """That of the worst open alert."""
+        """The status of the worst alert that nobody has accepted, or OK."""
         return self.open[0].status if self.open else Status.OK
 
 
 def unknown(text: str) -> Health:
-    """Return the result of a call that could not be made."""
+    """Return a health of UNKNOWN with the message `text`, for a check that could not be made."""
     return Health(alerts=[Alert(Status.UNKNOWN, "not-read", subjects.WHOLE, text)])
 
 
 def check_hosts(
     hosts: Sequence[str], login: Login, risks: Sequence[Risk], *, strict: bool
 ) -> Health:
-    """Read some hosts, or without any this node, and check them.
+    """Collect the files and the state of `hosts`, or else of this node, and return their health.
 
     Raises:
         InputError: a comment on a node accepts a risk without a reason, or names no rule.
@@ -118,6 +118,7 @@ def _without_unread_nodes(site: Site, finding: BrokenRule) -> tuple[Spot, ...]:
 
 
 def _alert_of_failed_visit(visit: Visit) -> Alert:
+    """Return the alert for a host that was not read: critical if it was silent, else unknown."""
     subject = visit.host.rpartition("@")[2] or subjects.WHOLE
     if visit.answered or visit.host == HERE:
         return Alert(Status.UNKNOWN, "not-read", subject, visit.error)
@@ -125,6 +126,7 @@ def _alert_of_failed_visit(visit: Visit) -> Alert:
 
 
 def _alerts_of_unread_files(checked: Checked, read: list[Visit]) -> Iterator[Alert]:
+    """Yield an UNKNOWN alert for each failure of the check, and each host that is no member."""
     members = {node.host for node in checked.site.running.values()}
     strangers = [visit.node for visit in read if visit.node not in members]
     texts = checked.failed + [f"{node} is no member of this cluster" for node in strangers]
@@ -133,6 +135,7 @@ def _alerts_of_unread_files(checked: Checked, read: list[Visit]) -> Iterator[Ale
 
 
 def _alerts_of_finding(finding: BrokenRule, *, strict: bool) -> Iterator[Alert]:
+    """Yield an alert for each place of `finding`, if its rule is severe enough for one."""
     rule = finding.rule
     is_outage = rule.about == "forecast"  # critical also as a guess: here all files are given
     if rule.severity == "error" or is_outage:

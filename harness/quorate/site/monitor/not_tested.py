@@ -21,6 +21,7 @@ def limits(site: Site) -> Iterator[str]:
 
 
 def _untested_fencing(site: Site) -> Iterator[str]:
+    """Yield a phrase for each part of a node's fencing that the monitor has not tested."""
     asked = {(device, target) for device, target, _ in fence_status.answers(site)}
     for node, of_node in fencing.of_each(site).items():
         devices = [device.id for device in of_node.devices]
@@ -32,6 +33,7 @@ def _untested_fencing(site: Site) -> Iterator[str]:
 
 
 def _last_fencing(site: Site, node: str) -> str:
+    """Return a phrase on when `node` was last fenced, and whether that worked."""
     last = fence_status.last_attempts(site).get(node)
     if not last:
         return "Pacemaker has no fencing of it on record"
@@ -39,6 +41,7 @@ def _last_fencing(site: Site, node: str) -> str:
 
 
 def _untested_starts(site: Site) -> Iterator[str]:
+    """Yield phrases that name the servers whose configuration was not tested on a node."""
     starts_by_reason: dict[str, list[str]] = {}
     for server in filter(servers.may_serve, site.resources):
         may_appear = partial(unmet_requirements.may_appear, site, server)

@@ -12,7 +12,10 @@ TEXTFILE = Path("/var/lib/prometheus/node-exporter/quorate.prom")
 
 
 def unit_name(textfile: Path) -> str:
-    """Return the name of the units. Each cluster has a file of its own, and so units of its own."""
+    """Return the name of the monitor's systemd service and timer that write `textfile`.
+
+    Each cluster has a file of its own, and so units of its own.
+    """
     stem = re.sub(r"[^A-Za-z0-9_-]", "-", textfile.stem)
     return "quorate-monitor" if textfile.stem == TEXTFILE.stem else f"quorate-{stem}"
 
@@ -40,6 +43,7 @@ def _for_systemd(word: str) -> str:
 
 
 def _printable(letter: str) -> str:
+    """Return `letter` if it is printable, or else its bytes as hexadecimal escapes."""
     if letter.isprintable():
         return letter
     return "".join(f"\\x{byte:02x}" for byte in os.fsencode(letter))
