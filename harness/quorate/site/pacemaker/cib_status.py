@@ -29,7 +29,10 @@ class Failure(NamedTuple):
 
 
 def failures(root: Element) -> list[Failure]:
-    """Return each failure once. Pacemaker keeps a second entry of the last one."""
+    """Return each failed operation in the status of the CIB `root`, once.
+
+    Pacemaker keeps a second entry of the last one.
+    """
     by_call = {}
     for (name, node), results in _histories(root):
         last_call = max(score(result.get("call-id")) for result in results)
@@ -69,7 +72,7 @@ def _histories(root: Element) -> Iterator[tuple[Copy, Element]]:
 
 
 def running(root: Element) -> set[Copy]:
-    """Return the copies whose last operation says that they run."""
+    """Return each resource and node on which the status of the CIB `root` shows it as running."""
     copies = set()
     for copy, results in _histories(root):
         last = max(results, key=lambda result: score(result.get("call-id")))

@@ -49,11 +49,15 @@ def scores_of(site: Site, name: str) -> list[Location]:
 
 @once
 def _cached_locations(_: Site) -> dict[str, list[Location]]:
+    """Return the site's cache for `scores_of`, which starts empty."""
     return {}
 
 
 def ban(site: Site, name: str, node: str, *, promoted: bool = False) -> str:
-    """Return what keeps the primitive `name` from `node`, or "". Any sum below 0 does."""
+    """Return the constraint's id or the option that bans the primitive `name` from `node`, or "".
+
+    Any sum of scores below 0 is a ban, unless the resource is promotable.
+    """
     everywhere = scores_of(site, name)
     on_node = [at for at in everywhere if at.node == node and (promoted or not at.promoted)]
     if on_node:
@@ -84,13 +88,13 @@ def preferred(site: Site, name: str) -> str:
 
 
 def may_be_chosen(site: Site, resource: Resource, node: str) -> bool:
-    """Return whether surely nothing keeps a resource, or what it runs with, from a node."""
+    """Return whether `node` is not in standby, and `resource` is surely allowed there."""
     is_in_standby = node in site.cib.nodes and site.cib.nodes[node].attributes["standby"].on
     return not is_in_standby and is_allowed(site, resource, node)
 
 
 def is_allowed(site: Site, resource: Resource, node: str) -> bool:
-    """Return whether surely no constraint keeps a resource, or what it runs with, from a node."""
+    """Return whether surely no constraint bans `resource`, or what it runs with, from `node`."""
     return not any(
         ban(site, end.id, node, promoted=end.promoted)
         or not all(at.known for at in scores_of(site, end.id))
@@ -131,6 +135,7 @@ def _scores_by_constraint(site: Site, constraint: Element) -> Iterator[Location]
 
 
 def _all_nodes(site: Site) -> list[str]:
+    """Return the names of all nodes in the CIB, or else those of the site's members."""
     return [*site.cib.nodes] or site.nodes
 
 

@@ -33,7 +33,7 @@ def watchers(site: Site) -> dict[str, Resource]:
 
 @once
 def when_healthy(site: Site) -> dict[str, str]:
-    """Return the attributes of a node with good replicas and good links."""
+    """Return the node attributes that agents set on a node whose replicas and links are healthy."""
     promotable = (resource for resource in site.resources if resource.is_promotable)
     attributes = {f"master-{resource.id}": "10000" for resource in promotable}
     for name, watcher in watchers(site).items():

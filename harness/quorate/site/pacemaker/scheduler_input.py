@@ -88,6 +88,7 @@ def _modernize_state(site: Site, state: Element) -> None:
         state.set(name, words[value != "0"] if value.isdecimal() else value or words[0])
 
     def plain(name: str) -> str:
+        """Return `name` without its clone instance's `:N`, unless the clone is globally unique."""
         base = name.partition(":")[0]
         resource = site.cib.resources.get(base.removeprefix("master-"))
         return base if resource and not resource.meta["globally-unique"].on else name

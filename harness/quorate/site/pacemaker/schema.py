@@ -48,7 +48,10 @@ def wrong_values(site: Site) -> Iterator[tuple[Place, str]]:
 
 
 def _pattern_and_description(allowed: str | tuple[str, str]) -> tuple[str, str]:
-    """Return both for an entry of `ALLOWED`. A list of words describes itself."""
+    """Return the regular expression and the description of `allowed`, an entry of `ALLOWED`.
+
+    A list of words describes itself.
+    """
     return allowed if isinstance(allowed, tuple) else (allowed, allowed.replace("|", " or "))
 
 

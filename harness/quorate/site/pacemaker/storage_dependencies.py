@@ -60,7 +60,10 @@ def storage(site: Site) -> list[tuple[Resource, Resource]]:
 
 @once
 def likely_storage(site: Site) -> list[tuple[Resource, Resource]]:
-    """Return each resource whose storage no path tells, with that to which a constraint ties it."""
+    """Return pairs of a resource and its probable storage, guessed from the constraints.
+
+    Only resources whose storage no path tells are included.
+    """
     with_known_storage = {user for user, _ in storage(site)}
     users = (resource for resource in site.resources if resource not in with_known_storage)
     return [(user, disk) for user in users if (disk := _likeliest_storage(site, user))]
@@ -126,7 +129,10 @@ def providers(site: Site, path: str) -> list[Resource]:
 
 @once
 def promoters(site: Site) -> list[tuple[Resource, Drbd]]:
-    """Return each resource that makes a replica primary: DRBD's agent, or else who opens it."""
+    """Return pairs of a Pacemaker resource and the DRBD resource that it makes primary.
+
+    That is DRBD's agent, or else the resource that opens the device.
+    """
     managed = {drbd for _, drbd in site.managed}
     unmanaged = {
         device: drbd for drbd in site.drbds if drbd not in managed for device in _device_paths(drbd)
@@ -141,6 +147,7 @@ def promoters(site: Site) -> list[tuple[Resource, Drbd]]:
 
 
 def _device_paths(drbd: Drbd) -> list[str]:
+    """Return the device paths of `drbd`, with its path below /dev/drbd/by-res."""
     return [*drbd.devices, f"/dev/drbd/by-res/{drbd.name}"]
 
 
@@ -155,6 +162,7 @@ def names_of(path: str) -> Iterator[str]:
 
 @once
 def _providers_by_path(site: Site) -> dict[str, list[Resource]]:
+    """Return the resources that provide each device or folder, by its path."""
     by_path = defaultdict(list)
     for resource in site.resources:
         for path in filter(None, _provided_paths(site, resource)):
@@ -189,7 +197,7 @@ def lock_managers(user: Resource) -> tuple[str, ...]:
 
 
 def _daemon_candidates(site: Site, user: Resource) -> Iterator[list[Resource]]:
-    """Yield, for the lock manager or the iSCSI target of `user`, the resources that can be it."""
+    """Yield the candidates for the lock manager of `user`, then those for its iSCSI target."""
     if agents := lock_managers(user):
         yield site.cib.of_type(*agents)
     if user.type == "iSCSILogicalUnit" and (name := user.params["target_iqn"].text):
