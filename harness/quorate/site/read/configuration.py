@@ -166,7 +166,7 @@ class Configuration:
         return [finish_cib(unchanged, members), *self.cibs[1:]] if unchanged else self.cibs
 
     def _apply_membership(self, membership: Membership) -> None:
-        """Take from `membership`, which pcs has described, what no file of Corosync or SBD says."""
+        """Add pcs's Corosync and SBD settings in `membership`, where no file overrides them."""
         if membership.sbd and not self._files.of("sbd"):
             self._files.sources.append(membership.sbd)
         files = [corosync.file for corosync in self.corosyncs]

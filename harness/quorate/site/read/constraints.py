@@ -41,7 +41,7 @@ class Links:
         return self._of.get(name, [])
 
     def leaders(self, name: str) -> dict[End, Link]:
-        """Return all that the primitive `name` follows, also indirectly, with the last link."""
+        """Return each resource that `name` follows, also indirectly, with the link to it."""
         last_links: dict[End, Link] = {}
         waiting = [End(name, promoted=True)]
         while waiting:
@@ -66,7 +66,7 @@ class Constraints:
 
     @cached_property
     def companions(self) -> Links:
-        """The colocations, also the other way round where the leader is on one node only."""
+        """The colocation links, plus the reverse of each whose leader runs on one node only."""
         links = list(self.colocations.all)
         for link in self.colocations.all:
             if self._runs_on_one_node(link.leader):

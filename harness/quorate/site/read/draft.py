@@ -97,7 +97,10 @@ class Draft:
 
     @contextmanager
     def reading(self, place: Place, label: str) -> Iterator[None]:
-        """Give the block's new elements the line `place`, and note its errors under `label`."""
+        """Run the block as the reading of the line `place`, and record its errors under `label`.
+
+        The block's new elements get that line.
+        """
         self.place = place
         try:
             yield

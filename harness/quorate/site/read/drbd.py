@@ -46,7 +46,7 @@ class Options:
         return changed
 
     def tells(self, name: str) -> bool:
-        """Return whether the files settle the option `name`, by a value or by its default.
+        """Return whether the value of the option `name` is known: stated, or surely the default.
 
         Without hosts, only a part of a resource was given, and the option may be in the rest.
         """

@@ -81,7 +81,10 @@ def _has_only_loose_lines(file: Directive) -> bool:
 
 
 def invalid_entries(file: Directive) -> Iterator[Remark]:
-    """Yield a remark on each entry of `file` that no version takes, whatever other files say."""
+    """Yield a remark on each entry of the DRBD `file` that every version of DRBD refuses.
+
+    Only what is wrong whatever other files say is found here.
+    """
     for entry in file.entries:
         if not (entry.name in TOP or entry.name.startswith(TOP[-1])):
             yield Remark(entry.place, "this is outside of any `resource` or `common` section")

@@ -34,7 +34,7 @@ class Side:
     replication: str = ""
 
     def note_disk(self, place: Place, disk: str, client: str = "") -> None:
-        """Take the state `disk` of a volume, unless an earlier volume is not up to date."""
+        """Record the disk state `disk` of a volume, unless an earlier volume is not up to date."""
         self.is_client |= client == "yes"
         if disk and self.disk in ("", GOOD):
             self.place, self.disk = place, disk

@@ -29,12 +29,12 @@ def is_part(draft: Draft) -> bool:
 
 
 def has_all_resources(draft: Draft) -> bool:
-    """Return whether a resource that the draft lacks does not exist."""
+    """Return whether `draft` is known to have every resource of the cluster."""
     return "resources" in draft.shown and _has_properties(draft) and not draft.is_cut
 
 
 def is_guess(draft: Draft) -> bool:
-    """Return whether nothing proves that the resources of `draft` are all, or only some."""
+    """Return whether it is only a guess that `draft` has all resources, or only some."""
     is_open = not (_has_printed_properties(draft) or draft.is_cut or draft.problems)
     return is_open and "resources" in draft.shown
 

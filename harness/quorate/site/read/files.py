@@ -131,7 +131,7 @@ class Files:
             self.skipped.setdefault(why, []).extend(names)
 
     def read(self, name: str, stream: IO[bytes], put_off: dict[str, bytes] | None = None) -> None:
-        """Keep the file `name` if it is part of a cluster.
+        """Read the file `name` from `stream`, and keep it if it is part of a cluster.
 
         A long one goes to `put_off` for later.
         """
@@ -157,7 +157,10 @@ class Files:
             raise InputError(f"{self.name}: over {ALTOGETHER >> 20} MiB to check; name one cluster")
 
     def read_long(self, put_off: dict[str, bytes], order: dict[str, int]) -> None:
-        """Keep the files that `read` has put off. `order` has the place of each among all."""
+        """Read the long files that `read` left in `put_off`, and sort all sources by `order`.
+
+        `order` has the position of each file among all.
+        """
         for name, data in put_off.items():
             self._size -= len(data)
             self._split_and_keep(name, decode(data, name), data)
@@ -242,7 +245,10 @@ class Files:
                 self.skip(name, "not where a report keeps a cluster's files; name it to read it")
 
     def finish(self) -> None:
-        """Report the files that lack their content as damaged, but not crm_report's by a CIB."""
+        """Report as damaged each file that lacks the content which its name promises.
+
+        The files of crm_report that lie beside a CIB are excepted.
+        """
         with_cib = {Path(source.name).parent for source in self.of("cib")}
         for name, message in self._promised.items():
             path = Path(name)

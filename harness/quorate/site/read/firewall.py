@@ -139,7 +139,7 @@ class _Table(NamedTuple):
     """Gets the rules that are not understood."""
 
     def walk(self, chain: str, depth: int = 0) -> tuple[str, str, str] | None:
-        """Follow `chain`.
+        """Run the packet through the rules of `chain`, and return the verdict.
 
         Return the verdict with its chain and rule, or None if the chain returns.
         """

@@ -64,7 +64,7 @@ class Fstab:
             self._below[line[1]].append(line[2])
 
     def state(self, mount: Mount) -> Literal["there", "missing", "unknown"]:
-        """Return whether the node has the source of a mount."""
+        """Return whether the device of `mount` is "there", "missing" or "unknown" on the node."""
         if not TAG.fullmatch(mount.source):
             if mount.found.startswith("/") or mount.source == "/dev/root":
                 return "there"

@@ -38,7 +38,10 @@ class Fragment(NamedTuple):
 
     @property
     def claims(self) -> set[str]:
-        """The names, mostly of primitives, that no other part of the same copy would have."""
+        """The names that this fragment defines; a fragment that shares one is of another copy.
+
+        They are mostly the ids of primitives.
+        """
         names = _primitive_ids(self.alone) - self.alone.deleted
         if self.source.kind == "pcs" and "properties" in self.alone.shown:
             names.add("the properties")
@@ -66,7 +69,10 @@ def group_by_copy(parts: Sequence[Fragment], base: Cib | None) -> list[list[Frag
 
 
 def without_changes(copies: list[list[Fragment]], base: Cib | None) -> Draft | None:
-    """Return the first of `copies` without the scripts that only it has; None if it has none."""
+    """Return the draft of the first of `copies`, without the scripts that the other copies lack.
+
+    Return None if it has no such script.
+    """
     names = {PurePath(part.source.name).name for parts in copies[1:] for part in parts}
     common_parts = []
     for number, part in enumerate(copies[0]):

@@ -37,7 +37,10 @@ def split(name: str, text: str, *, is_quoted: bool = False) -> paste.Split:
 
 @lru_cache(256)  # each node has a copy of most files
 def _split_cached(name: str, text: str, *, is_quoted: bool) -> paste.Split:
-    """Do the work of `split`. `name` has no folder, so that equal files of nodes share a result."""
+    """Split `text` into a source for each kind of configuration, and cache the result.
+
+    `name` has no folder, so that equal files of nodes share a result.
+    """
     text = HEADER.sub(lambda comment: "\n" * comment[0].count("\n"), text)
     is_long_xml = paste.only_xml(text) and not re.search(r"\.\.\.|\u2026|snip|x\.x|=\"<", text)
     if is_installed(name, text) or is_long_xml:
@@ -89,7 +92,10 @@ def _gaps_beside(source: Source, marks: list[Gap], filled: list[int]) -> list[Ga
     }
 
     def neighbours(gap: Gap) -> list[int]:
-        """Return the numbers of the filled line at or before `gap`, and after an omission."""
+        """Return the numbers of the non-empty lines before `gap` and, for an omission, after.
+
+        The gap's own line counts as before.
+        """
         index = bisect(filled, gap.line)
         end = index + 1 if gap.kind == "omission" else index
         return filled[max(0, index - 1) : end]

@@ -92,7 +92,7 @@ class Script:
             self._read_other_program(place, command)
 
     def _is_repeated(self, call: shell.Call) -> bool:
-        """Return whether another condition has led to the same command as `call`.
+        """Return whether the command of `call` was already seen under another shell condition.
 
         Only one may hold.
         """
@@ -189,7 +189,9 @@ class Script:
             raise NotUnderstood("may change only a copy of the CIB; check that copy instead")
 
     def _take_branch(self, place: Place, label: str, call: shell.Call) -> bool:
-        """Return whether `call` is in the first branch that changes something.
+        """Return False if `call` is in a later branch than the first that changes something.
+
+        Such a call of an `if` or a `case` is reported as not understood.
 
         If not, refuse it.
         """
@@ -215,7 +217,10 @@ def _why_unknown(words: list[str]) -> str:
 
 
 def _apply_conditional(change: commands.Change, draft: Draft, arguments: Arguments) -> None:
-    """Apply a `change` that a run may skip, so that nobody knows whether pcs would refuse it."""
+    """Apply the pcs `change` of a conditional command; a repeated id is then only not understood.
+
+    A run may skip the command, so nobody knows whether pcs would refuse it.
+    """
     try:
         change(draft, arguments)
     except Repeated:

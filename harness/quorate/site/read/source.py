@@ -71,7 +71,7 @@ class Source:
 
     @property
     def is_cut(self) -> bool:
-        """Whether the writer has left out something that counts for the check."""
+        """Whether the text has an omission or a placeholder that matters for the check."""
         return any(gap.kind not in ("address", "wrap") for gap in self.gaps)
 
     def matches(self, pattern: str) -> Iterator[tuple[Place, re.Match[str]]]:
@@ -87,7 +87,7 @@ def is_run(name: str, text: str) -> bool:
 
 
 def is_installed(name: str, text: str) -> bool:
-    """Return whether a shell or another program gets the file as it is."""
+    """Return whether the file `name` is a real script or configuration file, and no pasted text."""
     return is_run(name, text) or name.endswith((".res", ".conf", ".crm"))
 
 

@@ -69,7 +69,10 @@ BULLET = re.compile(r"[*\s]*")
 
 
 def troubles(source: Source) -> Iterator[Remark]:
-    """Yield each trouble in the last status of `source` that a live CIB would show too."""
+    """Yield a remark on each problem, such as a failed action, in the last status in `source`.
+
+    These are the problems that a live CIB would show too.
+    """
     before, last = _last_two_summaries(source)
     remarks = (
         *_matching_remarks(source, TROUBLE),

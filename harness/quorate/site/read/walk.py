@@ -90,7 +90,7 @@ class Walk:
                 self._visit_on_disk(file, str(file.relative_to(path)))
 
     def _may_enter(self, folder: Path, top: Path) -> bool:
-        """Return whether to walk through `folder`, which is below `top`. If not, say why."""
+        """Return whether to walk through `folder` below `top`; report a folder that is left out."""
         if folder.name.startswith("."):
             if folder.name not in VERSION_CONTROL:
                 self.leave_out(f"{folder}/", HIDDEN)
@@ -174,7 +174,7 @@ class Walk:
                     self._note_link(name, member)
 
     def _note_link(self, archive: str, link: tarfile.TarInfo) -> None:
-        """Report `link` as not read.
+        """Report the `link` in the tar `archive` as not read.
 
         One that leads to a folder outside `archive` may be a node's.
         """
@@ -187,7 +187,7 @@ class Walk:
             self.leave_out(f"{archive}/{inner} (link)", LINK_IN_ARCHIVE)
 
     def _count_unpacked(self, name: str, size: int, files: int = 0) -> None:
-        """Count `size` bytes and `files` of the archive `name`.
+        """Add `size` bytes and `files` to the totals of all that was unpacked, here from `name`.
 
         Raise InputError above the limits.
         """

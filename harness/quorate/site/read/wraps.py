@@ -103,7 +103,7 @@ def _with_backslash(before: str, line: str, space: str) -> tuple[str, str]:
 
 
 def _join_sections(lines: list[str]) -> Iterator[int]:
-    """Move each wrapped comment or string in braces back; yield the emptied line's number."""
+    """Rejoin wrapped comments and strings in braces; yield the numbers of the emptied `lines`."""
     depth, first, length = 0, 0, 0
     for index, line in enumerate(lines):
         code, comment = _split_code_and_comment(lines[first])

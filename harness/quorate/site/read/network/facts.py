@@ -68,7 +68,7 @@ class Facts:
         return self._all.get(program, {})
 
     def _single_fact(self, program: str, name: str) -> str:
-        """Return the one word on `name` under `program`, such as the state of a "unit"; or ""."""
+        """Return the one-word fact on `name` under `program`, as a unit's state; or ""."""
         return self.of(program)[name].pairs[0][0] if name in self.of(program) else ""
 
     def kind(self, name: str) -> str:

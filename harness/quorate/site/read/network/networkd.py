@@ -13,7 +13,10 @@ USER = "systemd-network"
 
 
 def steps(facts: Facts) -> Iterator[Step]:
-    """Yield the steps of systemd-networkd for the interfaces that the node has now."""
+    """Yield a `Step` for each interface or port that systemd-networkd sets up at a boot.
+
+    Ports count only if the node has their interface now.
+    """
     files = _files_with_drop_ins(facts)
     networks = [file for file in files if file.name.endswith(".network")]
     device_steps = (

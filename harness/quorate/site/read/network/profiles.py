@@ -29,7 +29,7 @@ class Profile(NamedTuple):
 
 
 def steps(facts: Facts) -> Iterator[Step]:
-    """Yield the steps of NetworkManager and of the network scripts."""
+    """Yield a `Step` for each interface or port in NetworkManager's or Red Hat's ifcfg profiles."""
     profiles = [_read_keyfile(facts, file) for file in _files_without_backups(facts, "keyfile")]
     profiles += (_read_ifcfg(facts, file) for file in _files_without_backups(facts, "ifcfg"))
     named = {key: profile for profile in profiles for key in (*profile.names, profile.uuid) if key}
@@ -133,7 +133,10 @@ def _read_ifcfg(facts: Facts, file: Settings) -> Profile:
 
 
 def wicked(facts: Facts) -> Iterator[Step]:
-    """Yield the steps of SUSE's ifcfg files. There the master names its ports."""
+    """Yield a `Step` for each interface or port that SUSE's ifcfg files set up at a boot.
+
+    In these files, the master names its ports.
+    """
     for file in _files_without_backups(facts, "suse"):
         name, flaw = PurePosixPath(file.name).name.removeprefix("ifcfg-"), facts.unit_flaw("wicked")
         if file.last("STARTMODE") in ("", "manual", "off"):

@@ -12,7 +12,7 @@ VLAN = re.compile(r"(.+)\.\d+")
 
 
 def ifupdown(facts: Facts) -> Iterator[Step]:
-    """Yield the steps of ifupdown and of ifupdown2."""
+    """Yield a `Step` for each interface or port that ifupdown or ifupdown2 sets up at a boot."""
     yield from with_common_flaw(facts.unit_flaw("networking"), _stanza_steps(facts))
 
 
@@ -97,7 +97,10 @@ def _interfaces_matching(facts: Facts, pattern: str) -> list[str]:
 
 
 def netplan(facts: Facts) -> Iterator[Step]:
-    """Yield the steps of netplan. It starts its renderer itself."""
+    """Yield a `Step` for each interface or port that netplan sets up at a boot.
+
+    Netplan starts its renderer itself.
+    """
     entries = facts.of("netplan")
     for name, entry in entries.items():
         if entry.last("kind") in ("bridges", "bonds", "vlans"):

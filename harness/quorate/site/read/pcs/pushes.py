@@ -32,7 +32,7 @@ class Pushes:
         self._steps.append(step)
 
     def follow(self, place: Place, arguments: Arguments, output: str) -> bool:
-        """Follow a command that copies or pushes the CIB. Return False for any other command."""
+        """Track a `pcs cluster cib` or `cib-push`; return False for any other command."""
         options = dict(word.split("=", 1) for word in arguments.words if "=" in word)
         match [PurePosixPath(word).name for word in arguments.words if "=" not in word]:
             case ["cluster", "cib", *names]:
@@ -47,7 +47,7 @@ class Pushes:
         return True
 
     def _push(self, place: Place, name: str, *, replaces: bool) -> None:
-        """Bring the steps of the file `name` to the cluster.
+        """Count the steps made in the CIB file `name` as pushed to the live cluster.
 
         With `replaces`, other steps are undone.
         """

@@ -69,7 +69,7 @@ class OptionsSection(Section):
         self._section, self.take = section, partial(draft.set_options, section)
 
     def read(self, line: Line) -> None:
-        """Read the options in `line`, unless pcs shows them only as defaults."""
+        """Add the options in `line` to the draft, unless pcs marks them as defaults or as unset."""
         if line.label == "Meta Attrs":
             self.open_set(self.draft.section(self._section), "meta_attributes", line)
         elif not line.text.endswith(("(default)", "(null)")):
