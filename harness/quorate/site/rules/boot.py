@@ -32,6 +32,7 @@ def fstab_swap_missing(site: Site) -> Hits:
 
 
 def _severity_of_mounts(site: Site) -> Severity:
+    """Return "error" if a boot waits for a device of the cluster, or else "warning"."""
     return "error" if mounts.stop_a_boot(site) else "warning"
 
 

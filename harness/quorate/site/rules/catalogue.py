@@ -112,13 +112,16 @@ RULES = {
 
 
 def rules_for(site: Site) -> list[Rule]:
-    """Return all rules, the worst first. One about an upgrade may hit the version in use."""
+    """Return all rules with the severity that each has for `site`, the worst first.
+
+    A rule about an upgrade may hit the version in use.
+    """
     in_use = (rule.on(site) for rule in RULES.values())
     return sorted(in_use, key=lambda rule: SEVERITIES.index(rule.severity))
 
 
 def rule_named(name: str, where: str = "") -> Rule:
-    """Return a rule.
+    """Return the rule called `name`. `where` begins the error's message.
 
     Raises:
         InputError: there is none of that name.

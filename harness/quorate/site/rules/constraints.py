@@ -65,6 +65,7 @@ def dependency_optional(site: Site) -> Hits:
 
 
 def _mandatory_copy(site: Site, constraint: Element) -> Edits:
+    """Yield the edits that replace the optional `constraint` by a mandatory one."""
     constraint_id = constraint.get("id", "")
     deletion = deleted_constraint(site, constraint_id)
     attributes = {

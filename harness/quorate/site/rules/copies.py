@@ -32,7 +32,7 @@ class Fact(NamedTuple):
 
     @property
     def setting(self) -> Fact:
-        """The fact without its value."""
+        """This fact with only its owner and its name, so that different values compare equal."""
         return Fact(self.owner, self.name)
 
     def __str__(self) -> str:
@@ -75,6 +75,7 @@ def files_differ(site: Site) -> Hits:
 
 
 def _copies_on_nodes(site: Site) -> Iterator[Copy]:
+    """Yield each copy of corosync.conf, of a DRBD resource or of a VM's definition."""
     for corosync in site.corosyncs:
         yield Copy("Corosync", corosync.file.place.file, _facts_of_section(corosync.file))
     dumps = {source.name for source in site.files.of("drbd") if DUMPED.search(source.text)}
@@ -90,7 +91,10 @@ def _copies_on_nodes(site: Site) -> Iterator[Copy]:
 
 
 def _first_difference(site: Site, copy: Copy, first: Copy) -> Hits:
-    """Yield the first fact in which `copy` differs from `first`, with all of them as its state."""
+    """Yield a hit for the first fact in which `copy` differs from `first`.
+
+    The hit's state names all settings that differ.
+    """
     unknown = _masked_in_one(copy.facts, first.facts)
     added = [fact for fact in copy.facts if fact not in first.facts and fact.setting not in unknown]
     lacking = [
@@ -112,7 +116,10 @@ def _first_difference(site: Site, copy: Copy, first: Copy) -> Hits:
 
 
 def _masked_in_one(ours: Facts, theirs: Facts) -> set[Fact]:
-    """Return the settings that only one copy masks. `collect` numbers the masks that differ."""
+    """Return the settings that both `ours` and `theirs` have, and that only one of them masks.
+
+    `collect` numbers the masks that differ.
+    """
     our_masks = {fact.setting for fact in ours if MASK in fact.value}
     their_masks = {fact.setting for fact in theirs if MASK in fact.value}
     in_both = {fact.setting for fact in ours} & {fact.setting for fact in theirs}
@@ -120,6 +127,7 @@ def _masked_in_one(ours: Facts, theirs: Facts) -> set[Fact]:
 
 
 def _facts_of_section(section: Directive) -> Facts:
+    """Return the place of each setting in `section`, but not of those that differ by node."""
     facts = {}
     for path, entry in section.walk():
         is_of_one_node = any(word in f"{path} {entry.name}" for word in OF_ONE_NODE)
@@ -148,6 +156,7 @@ def _comparable_facts(site: Site, cib: Cib, first: Cib) -> tuple[Facts, Facts]:
 
 
 def _facts_of_cib(cib: Cib) -> Facts:
+    """Return the place of each constraint, resource and lasting setting of `cib`."""
     facts = {Fact(element.get("id", "")): cib.at(element) for element in cib.find("constraints/*")}
     value_sets = [("option", cib.options)]
     for resource in cib.resources.values():

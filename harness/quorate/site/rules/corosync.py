@@ -164,6 +164,7 @@ def token_short(site: Site) -> Hits:
 
 
 def _longer_token(site: Site) -> Edits:
+    """Yield the edits that set Corosync's token to 3000 ms, and remove a stated consensus."""
     if site.corosync.totem["consensus"]:
         yield from corosync_key(site, "totem", "consensus", "")
     yield from corosync_key(site, "totem", "token", 3000)

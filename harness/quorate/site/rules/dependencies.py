@@ -52,7 +52,10 @@ def constraint_names(user: Resource, disk: Resource, relation: str) -> Names:
 def _missing_constraint(
     site: Site, user: Resource, disk: Resource, relation: str, edits: Callable[[], Edits]
 ) -> Hits:
-    """Yield that `user` is not tied to `disk`, unless the files are a part that need not say."""
+    """Yield a hit for the missing constraint between the resource `user` and its storage `disk`.
+
+    There is none if the files are a part that need not have the constraint.
+    """
     if site.cib.whole or _script_constrains(site, user, disk):
         yield Hit(
             user.place,
@@ -135,6 +138,7 @@ def order_promotes_user(site: Site) -> Hits:
 
 
 def _order_with_start(site: Site, order_id: str, clone: str, user: str) -> Edits:
+    """Yield the edits that replace the order `order_id` by "promote `clone`, then start `user`"."""
     order = {"first": clone, "first-action": "promote", "then": user, "then-action": "start"}
     yield added_constraint(site, "rsc_order", f"{user}-after-{clone}", order)
     yield deleted_constraint(site, order_id)
@@ -167,6 +171,7 @@ def colocation_missing(site: Site) -> Hits:
 
 
 def _colocation_with_role(site: Site, user: Resource, disk: Resource, wrong: Element) -> Edits:
+    """Yield the edits that colocate `user` with the promoted `disk`, in place of `wrong`."""
     yield from colocation(site, user.follower_of(disk), disk)
     if wrong.tag == "rsc_colocation":
         yield deleted_constraint(site, wrong.get("id", ""))
@@ -206,6 +211,7 @@ def stop_order_missing(site: Site) -> Hits:
 
 
 def _stop_order(site: Site, user: Resource, disk: Resource) -> Edits:
+    """Yield the edit that adds an order: `user` stops before `disk` is stopped or demoted."""
     follower = user.follower_of(disk)
     order = {
         "first": follower,

@@ -73,6 +73,7 @@ def replication_asynchronous(site: Site) -> Hits:
 
 
 def _protocol_c(site: Site, drbd: Drbd) -> Edits:
+    """Yield the edits that set protocol C for `drbd`, and remove `on-congestion`."""
     yield from drbd_option(site, drbd, "net", "on-congestion", "")
     yield from drbd_option(site, drbd, "net", "protocol", "C")
 
@@ -123,6 +124,7 @@ def flushes_off(site: Site) -> Hits:
 
 
 def _flushes_on(site: Site, drbd: Drbd, option: str) -> Edits:
+    """Return the edits that set the flush `option` of `drbd` to `yes`."""
     if drbd[f"no-{option}"]:
         raise ByHand("it is in the syntax of DRBD 8.3")
     return drbd_option(site, drbd, "disk", option, "yes")

@@ -37,6 +37,7 @@ def _fatal_defects(site: Site, *causes: Cause) -> Iterator[tuple[str, Defect]]:
 def _unfenced_hit(
     site: Site, node: str, defect: Defect, edits: Callable[[], Edits] | None = None
 ) -> Hit:
+    """Return the hit that reports `defect` in the fencing of `node`."""
     return Hit(
         defect.place,
         f"for {node}: {defect.text}",
@@ -66,6 +67,7 @@ def _hits_of_cause(site: Site, cause: Cause) -> Hits:
 
 
 def _remedy_names(site: Site, node: str, defect: Defect) -> Names:
+    """Return the values for the placeholders, such as NODE, in the remedy of `defect`."""
     names: dict[str, str | None] = {"NODE": node, "DEVICE": defect.device, "BAN": None}
     others = [other for other in site.nodes if other != node]
     if others:
@@ -113,6 +115,7 @@ def fence_device_stopped(site: Site) -> Hits:
 
 
 def _start_device(site: Site, device_id: str) -> Edits:
+    """Return the edits that set the target-role of the fence device `device_id` to Started."""
     return meta_attribute(site, site.cib.resources[device_id], "target-role", "Started")
 
 
@@ -132,6 +135,7 @@ def fence_device_banned(site: Site) -> Hits:
 
 
 def _allowed_elsewhere(site: Site, target: str, defect: Defect) -> Edits:
+    """Yield the edits that let the fence device of `defect` run on other nodes than `target`."""
     if defect.ban in site.cib.by_id:
         yield deleted_constraint(site, defect.ban)
         return

@@ -152,6 +152,7 @@ def fence_device_for_any_node(site: Site) -> Hits:
 
 
 def _may_be_used_for(site: Site, device: Resource, node: str) -> bool:
+    """Return whether Pacemaker may choose `device` to fence `node`, and another node can run it."""
     levels = [level.get("devices", "").split(",") for level in fencing.levels_of(site, node)]
     if device.is_stopped or (levels and not any(device.id in level for level in levels)):
         return False
@@ -160,6 +161,7 @@ def _may_be_used_for(site: Site, device: Resource, node: str) -> bool:
 
 
 def _only_for_node(site: Site, device: Resource, node: str) -> Edits:
+    """Yield the edits that restrict the fence device `device` to `node` with pcmk_host_list."""
     if not node:
         raise ByHand
     yield from cib_value(site, "param", device.id, "pcmk_host_list", node)

@@ -64,7 +64,10 @@ def fence_race(site: Site) -> Hits:
 
 
 def _first_level(site: Site, node: str) -> list[Resource]:
-    """If no device of `node` works, a stopped one counts: it will race as soon as it is started."""
+    """Return the fence devices that Pacemaker tries first for `node`.
+
+    If no device of `node` works, a stopped one counts: it will race as soon as it is started.
+    """
     if levels := fencing.of_each(site)[node].levels:
         return levels[0]
     for device in fencing.devices(site):
@@ -88,13 +91,19 @@ def _one_side_wins(site: Site, levels: dict[str, list[Resource]]) -> bool:
 
 
 def _can_race(device: Resource) -> bool:
-    """A disk lets one side win, and so may a heuristic. Some files are cut down to the ids."""
+    """Return whether two nodes could fence each other at once with a device such as `device`.
+
+    A disk lets one side win, and so may a heuristic. Some files are cut down to the ids.
+    """
     is_shown = bool(device.params) or not fence_device.is_on_board(device)
     return is_shown and device.type not in (*fence_device.RESERVATIONS, *fence_device.HELPERS)
 
 
 def _delays_by_priority(site: Site) -> bool:
-    """priority-fencing-delay does nothing unless a resource has a priority."""
+    """Return whether priority-fencing-delay is set, and takes effect.
+
+    It does nothing unless a resource has a priority.
+    """
     has_priority = any(resource.meta["priority"].number > 0 for resource in site.resources)
     return has_priority and bool(site.options["priority-fencing-delay"].seconds())
 
@@ -125,6 +134,7 @@ def priority_delay_short(site: Site) -> Hits:
 
 
 def _priority_delay(site: Site, delay_s: float) -> Edits:
+    """Return the edits that set priority-fencing-delay to `delay_s`."""
     if any(link.handler_wait_s for link in replication.links(site)):
         raise ByHand("crm-fence-peer.sh and the promotion must first wait longer")
     return cluster_option(site, "priority-fencing-delay", bounded(delay_s))

@@ -43,6 +43,7 @@ def _relies_on_drbd(site: Site) -> bool:
 
 
 def _follows(site: Site, resource: Resource, leaders: Collection[Resource]) -> bool:
+    """Return whether `resource` is one of `leaders`, or cannot run without one of them."""
     required = site.constraints.requirements.leaders(resource.id)
     return resource in leaders or any(site.cib.resources[end.id] in leaders for end in required)
 
@@ -63,6 +64,7 @@ def fencing_off(site: Site) -> Hits:
 
 
 def _fencing_on(site: Site) -> Edits:
+    """Yield the edits that set stonith-enabled, and let Pacemaker retry a fencing for ever."""
     if not any(resource.is_fence_device for resource in site.resources):
         raise ByHand("the cluster has no fence device")
     if has_setting(site, "stonith-max-attempts"):
@@ -107,7 +109,10 @@ def fence_device_missing(site: Site) -> Hits:
 
 
 def _lists_without(site: Site, node: str) -> Hits:
-    """Yield the lists of hosts that may have been meant to name `node`, or else the node."""
+    """Yield a hit for each fence device's host list that probably should name `node`.
+
+    Without such a list, yield one hit for the node itself.
+    """
     devices = fencing.devices(site)
     known_names = {name.lower() for name in (*site.nodes, *site.cib.nodes, *site.cib.resources)}
     named_after_node = [device for device in devices if short(node) in device.id.lower()]
@@ -143,7 +148,10 @@ def _lists_without(site: Site, node: str) -> Hits:
 def _list_with_node(
     site: Site, device: Resource, hosts: Value, node: str, *, is_its_own: bool
 ) -> str:
-    """Return the list `hosts` with `node`, or "" if `device` may be another node's."""
+    """Return the host list `hosts` of `device` corrected to name `node`; "" if that is unsafe.
+
+    It is unsafe, for example, if `device` may be another node's.
+    """
     if quotable(hosts.text) != " ".join(hosts.text.split()):
         return ""
     is_map = hosts.name == "pcmk_host_map"

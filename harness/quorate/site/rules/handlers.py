@@ -192,7 +192,10 @@ def unfence_on_wrong_hook(site: Site) -> Hits:
 
 
 def _severity_with_drbd_9(site: Site) -> Severity:
-    """The wrapper refuses DRBD 9. What DRBD's script does depends on its version."""
+    """Return "error" if a resource of DRBD 9 calls the fence-peer wrapper, or else "warning".
+
+    The wrapper refuses DRBD 9. What DRBD's script does depends on its version.
+    """
     on_9 = (drbd for drbd in site.drbds if replication.is_version_9(site, drbd))
     refuses = any(installed_wrappers.is_called(site, drbd) for drbd in on_9)
     return "error" if refuses else "warning"

@@ -79,6 +79,7 @@ def as_one(alike: Sequence[Hit]) -> Hit:
 
 
 def _edits_of_all(hits: Sequence[Hit]) -> Edits:
+    """Yield the edits of each of `hits`."""
     for hit in hits:
         if hit.edits:
             yield from hit.edits()

@@ -83,6 +83,7 @@ def _needed_attributes(site: Site, resource: Resource) -> set[str]:
 
 
 def _placement_by_memory(site: Site) -> Edits:
+    """Yield the edits that give the nodes their missing capacities, and place by utilization."""
     for node, known in site.cib.nodes.items():
         for name in sorted(_attributes_needed_on(site, node) - known.utilization.keys()):
             yield from cib_value(site, "utilization", node, name, _capacity(site, node, name))
@@ -107,6 +108,7 @@ def _attributes_needed_on(site: Site, node: str) -> set[str]:
 
 
 def _capacity(site: Site, node: str, attribute: str) -> int:
+    """Return the value that `node` should get for the utilization `attribute`: CPUs or MiB."""
     if attribute == "cpu":
         return ANY_CPUS
     if attribute not in MEMORY:

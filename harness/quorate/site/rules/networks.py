@@ -66,6 +66,7 @@ def ping_not_dampened(site: Site) -> Hits:
 
 
 def _dampen(site: Site, ping: Resource, wait_s: float) -> Edits:
+    """Return the edits that set the parameter `dampen` of the resource `ping` to `wait_s`."""
     return cib_value(site, "param", ping.id, "dampen", bounded(wait_s))
 
 
@@ -141,6 +142,7 @@ def _ring_networks(site: Site) -> list[Network]:
 
 
 def _is_watched(site: Site, address: Resource, rings: list[Network]) -> bool:
+    """Return whether the IP resource `address` depends on a resource that may watch its network."""
     companions = with_companions(site, address)
     read: set[str] = set()
     for companion in companions:
@@ -154,6 +156,7 @@ def _is_watched(site: Site, address: Resource, rings: list[Network]) -> bool:
 
 
 def _may_watch(watcher: Resource, address: Resource, rings: list[Network]) -> bool:
+    """Return whether the ping or link monitor `watcher` may watch the network of `address`."""
     if targets := watcher.params["host_list"].text.split():
         return any(_network_of(target) not in rings for target in targets)
     watched = watcher.params["interface"].text

@@ -33,6 +33,7 @@ USUAL_UNIT_TIMEOUT_S = 1800
 
 
 def _severity_of_services(site: Site) -> Severity:
+    """Return "error" if a node's boot starts the unit of a cluster resource, or else "warning"."""
     return "error" if any(_enabled_units_of_resources(site)) else "warning"
 
 
@@ -70,6 +71,7 @@ def service_competes(site: Site) -> Hits:
 
 
 def _enabled_units_of_resources(site: Site) -> Hits:
+    """Yield a hit for each node on which the systemd unit of an uncloned resource is enabled."""
     for (node, running), resource in product(site.running.items(), site.resources):
         name = start_requirements.unit_of(resource)
         if resource.is_clone or name not in running.units:
@@ -86,6 +88,7 @@ def _enabled_units_of_resources(site: Site) -> Hits:
 
 
 def _disabled_unit(unit: str, nodes: tuple[str, ...]) -> Edits:
+    """Yield the edit that disables the systemd `unit` on `nodes`."""
     yield Edit("service", "", unit, "enabled", "disabled", nodes)
 
 
@@ -113,7 +116,10 @@ def stop_outlasts_node(site: Site) -> Hits:
 
 
 def _guests_with_sensible_stop(site: Site) -> list[Resource]:
-    """For the others the timeout is the mistake, and `timeout-too-long` says so."""
+    """Return the guests whose stop timeout is below `ABSURD_TIMEOUT_S`.
+
+    For the others the timeout is the mistake, and `timeout-too-long` says so.
+    """
     return [guest for guest in site.guests if guest.timeout_s("stop") < ABSURD_TIMEOUT_S]
 
 
@@ -136,6 +142,7 @@ def _unit_timeout_s(site: Site) -> float:
 
 
 def _longer_shutdown(site: Site) -> Edits:
+    """Yield the edits that let Pacemaker's shutdown, and systemd, wait for the slowest guest."""
     longest_stop_s = max(guest.timeout_s("stop") for guest in _guests_with_sensible_stop(site))
     wait_s = bounded(max(USUAL_ESCALATION_S, ceil(2 * longest_stop_s)))
     if site.options["shutdown-escalation"].seconds(USUAL_ESCALATION_S) < wait_s:
@@ -190,9 +197,11 @@ def lvm_scans_guests(site: Site) -> Hits:
 
 
 def _hosts_with_file(site: Site, file: str) -> tuple[str, ...]:
+    """Return the nodes that have `file` and may run a VM."""
     hosts = nodes_with_vms(site, site.guests)
     return tuple(node for node in nodes_with_file(site, file) if node in hosts)
 
 
 def _no_scan(file: str, nodes: tuple[str, ...]) -> Edits:
+    """Yield the edit that sets `scan_lvs` to 0 in LVM's `file` on `nodes`."""
     yield Edit("variable", f"/etc/lvm/{PurePosixPath(file).name}", "scan_lvs", "1", "0", nodes)

@@ -48,6 +48,7 @@ def failures_never_expire(site: Site) -> Hits:
 
 
 def _failure_timeout(site: Site, resource: Resource) -> Edits:
+    """Return the edits that give `resource` a failure-timeout of an hour, maybe as a default."""
     is_default = resource.meta["migration-threshold"] in site.cib.defaults["rsc_defaults"]
     if is_default and not resource.meta["failure-timeout"]:
         return cib_value(site, "default", "", "failure-timeout", "1h")
@@ -118,6 +119,7 @@ def not_managed(site: Site) -> Hits:
 
 
 def _unmanaging_attributes(resource: Resource) -> Iterator[Value]:
+    """Yield the meta attributes that unmanage `resource`: `maintenance` on, `is-managed` off."""
     if resource.meta["maintenance"].on:
         yield resource.meta["maintenance"]
     if resource.meta["is-managed"].off:

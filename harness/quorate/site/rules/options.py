@@ -64,7 +64,10 @@ def _owners_by_setting(site: Site) -> dict[Value, list[str]]:
 
 
 def _subject_of(setting: Value, owners: list[str]) -> Subject:
-    """A default, or a value of a group, is one mistake for all `owners`."""
+    """Return the subject for a wrong `setting`, with its resource if `owners` has only one.
+
+    A default, or a value of a group, is one mistake for all `owners`.
+    """
     return Subject(part=f"{owners[0]} {setting.name}" if len(owners) == 1 else setting.name)
 
 
@@ -91,6 +94,7 @@ def option_misspelt(site: Site) -> Hits:
 
 
 def _with_right_name(site: Site, value: Value, name: str) -> Edits:
+    """Return the edits that rename the misspelt option `value` to `name`."""
     removal = stated_option(site, value)
     return moved_option(site, removal, removal.kind, name)
 
@@ -121,6 +125,7 @@ def value_invalid(site: Site) -> Hits:
 
 
 def _with_right_value(site: Site, value: Value) -> Edits:
+    """Yield the edit that replaces the invalid `value` by the valid one that is most like it."""
     removal = stated_option(site, value)
     choices = ("reboot", "off") if value.name == "stonith-action" else CHOICES.get(value.name)
     meant = nearest(removal.old.lower(), choices or ("true", "false"))
@@ -149,6 +154,7 @@ def option_misplaced(site: Site) -> Hits:
 
 
 def _in_right_place(site: Site, value: Value) -> Edits:
+    """Return the edits that move the misplaced `value` to meta attributes or rsc_defaults."""
     removal = stated_option(site, value)
     return moved_option(site, removal, "meta" if removal.owner else "default", removal.name)
 

@@ -67,6 +67,10 @@ def service_runs_nowhere(site: Site) -> Hits:
 
 
 def _should_run(site: Site, resource: Resource) -> bool:
+    """Return whether `resource` is meant to run: it and all that it needs are enabled and managed.
+
+    Fence devices and the resources in bundles do not count.
+    """
     if resource.is_fence_device or any(parent.tag == "bundle" for parent in resource.parents):
         return False
     required = site.constraints.requirements.leaders(resource.id)

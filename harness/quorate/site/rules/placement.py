@@ -60,6 +60,7 @@ def move_not_cleared(site: Site) -> Hits:
 
 
 def _without_constraint(site: Site, constraint_id: str) -> Edits:
+    """Yield the edit that deletes the constraint `constraint_id`."""
     yield deleted_constraint(site, constraint_id)
 
 
@@ -123,6 +124,7 @@ def node_unknown(site: Site) -> Hits:
 
 
 def _on_known_node(site: Site, location: Element) -> Edits:
+    """Yield the edits that replace `location` by one with the right name of its misspelt node."""
     deletion = deleted_constraint(site, location.get("id", ""))
     written = location.get("node", "")
     alike = [node for node in site.nodes if nearest(written, [node])]

@@ -36,6 +36,7 @@ Nodes = tuple[str, ...]
 
 
 def _values_of(site: Site, setting: str) -> list[Value]:
+    """Return the known values of the node setting `setting`, from all nodes."""
     return list(node_settings.by_node(site)[setting].values())
 
 
@@ -74,6 +75,7 @@ def fenced_node_returns_early(site: Site) -> Hits:
 
 
 def _start_delay(site: Site, nodes: Nodes) -> Edits:
+    """Return the edits that install the drop-in which delays Corosync's start on `nodes`."""
     delay_s = bounded(node_settings.start_delay_s(node_settings.membership_s(site)))
     return node_file(
         site, nodes, drop_in_path("corosync", "start-delay"), node_settings.drop_in(delay_s)
@@ -95,6 +97,7 @@ def corosync_killable(site: Site) -> Hits:
 
 
 def _oom_score(site: Site, nodes: Nodes) -> Edits:
+    """Yield the edits that protect Corosync and Pacemaker on `nodes` from the OOM killer."""
     for unit in ("corosync", "pacemaker"):
         yield from node_file(
             site, nodes, drop_in_path(unit, "oom"), "[Service]\nOOMScoreAdjust=-900\n"
@@ -117,6 +120,7 @@ def cpu_weight_missing(site: Site) -> Hits:
 
 
 def _cpu_weight(site: Site, nodes: Nodes) -> Edits:
+    """Yield the edits that give Pacemaker a CPUWeight on `nodes`, and libvirtd its drop-in."""
     yield from node_file(
         site, nodes, drop_in_path("pacemaker", "cpu"), "[Service]\nCPUWeight=100\n"
     )
@@ -139,6 +143,7 @@ def corosync_holds_cpu(site: Site) -> Hits:
 
 
 def _time_slice(site: Site, nodes: Nodes) -> Edits:
+    """Yield the edits that set the real-time time slice on `nodes` to 4 ms, also after a boot."""
     text = "kernel.sched_rr_timeslice_ms = 4\n"
     yield from node_file(site, nodes, "/etc/sysctl.d/90-corosync-time-slice.conf", text)
     yield Edit("kernel", "", "/proc/sys/kernel/sched_rr_timeslice_ms", "", "4", nodes)
@@ -162,6 +167,7 @@ def node_hangs_without_memory(site: Site) -> Hits:
 
 
 def _keep_used_pages(site: Site, nodes: Nodes) -> Edits:
+    """Yield the edits that let the kernel on `nodes` protect pages in use, now and at each boot."""
     text = "".join(f"w {path} - - - - {new}\n" for path, new in MEMORY.items())
     yield from node_file(site, nodes, "/etc/tmpfiles.d/cluster-memory.conf", text)
     for path, new in MEMORY.items():

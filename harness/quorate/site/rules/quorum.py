@@ -27,13 +27,17 @@ COUNT_VOTES = FixLabel(
 
 
 def _right_policy(site: Site) -> str:
-    """A cluster file system cannot stop without quorum: the attempt gets all nodes fenced."""
+    """Return the advised no-quorum-policy: "freeze" with a cluster file system or DLM, else "stop".
+
+    A cluster file system cannot stop without quorum: the attempt gets all nodes fenced.
+    """
     file_systems = site.cib.of_type("Filesystem")
     is_mounted = any(resource.params["fstype"].is_("gfs2", "ocfs2") for resource in file_systems)
     return "freeze" if is_mounted or site.cib.of_type("controld", "dlm", "o2cb") else "stop"
 
 
 def _policy_hit(site: Site, text: str) -> Hit:
+    """Return the hit with `text` for a wrong no-quorum-policy, with the edit that corrects it."""
     policy = _right_policy(site)
     return Hit(
         site.options["no-quorum-policy"].place,
@@ -78,6 +82,7 @@ def two_nodes_do_not_wait(site: Site) -> Hits:
 
 
 def _wait_for_all() -> Edits:
+    """Raise ByHand, because a change of wait_for_all needs a restart of Corosync on all nodes."""
     raise ByHand("Corosync reads wait_for_all only when it starts on all nodes")
 
 
@@ -130,7 +135,10 @@ def survivor_has_no_quorum(site: Site) -> Hits:
 
 
 def _breaks_tie_for_sbd(site: Site) -> bool:
-    """pcs sets this up for SBD without a disk. `service-stays-down` tells what it costs."""
+    """Return whether the cluster fences by watchdog and has `auto_tie_breaker`.
+
+    pcs sets this up for SBD without a disk. `service-stays-down` tells what it costs.
+    """
     return fencing.by_watchdog(site) and bool(site.corosync.quorum["auto_tie_breaker"].number(0))
 
 

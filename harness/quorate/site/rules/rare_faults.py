@@ -158,6 +158,7 @@ def paused_vm_unnoticed(site: Site) -> Hits:
 
 
 def _resume_paused_vm(site: Site, vm: Resource) -> Edits:
+    """Yield the edits that install the script for paused VMs, and make `vm`'s monitor call it."""
     yield from node_file(site, nodes_with_vms(site, [vm]), paused_vms.PATH, paused_vms.SCRIPT)
     yield from cib_value(site, "param", vm.id, "monitor_scripts", paused_vms.PATH)
 

@@ -12,7 +12,10 @@ from quorate.site.site import Site
 
 
 def hits_of_remarks(site: Site, remarks: Iterable[tuple[Place, str]]) -> Hits:
-    """Yield a hit for each of `remarks`. Another remark on the same file is another state."""
+    """Yield a hit for each of `remarks`, with the remark's text as the hit's text and state.
+
+    So another remark on the same file is another state.
+    """
     for remark in remarks:
         place, text = remark
         meant = remark.meant if isinstance(remark, MissingId) else ""

@@ -63,6 +63,7 @@ def replica_not_promotable(site: Site) -> Hits:
 
 
 def _promotable_clone(site: Site, replica: Resource) -> Edits:
+    """Yield the edits that make the clone of `replica` promotable, with notifications."""
     yield from cib_value(site, "meta", replica.top, "notify", "true")
     if not replica.is_promotable:
         yield from cib_value(site, "meta", replica.top, "promotable", "true")
@@ -114,6 +115,7 @@ def replica_on_node_without_disk(site: Site) -> Hits:
 
 
 def _ban(site: Site, clone: str, node: str) -> Edits:
+    """Yield the edit that adds a location constraint which bans `clone` from `node`."""
     ban = {"rsc": clone, "node": node, "score": "-INFINITY"}
     if has_setting(site, "resource-discovery"):
         ban["resource-discovery"] = "never"
@@ -137,6 +139,7 @@ def replica_not_started(site: Site) -> Hits:
 
 
 def _unstarted_copies(site: Site, replica: Resource) -> Hits:
+    """Yield a hit if clone-max of `replica` is below its number of hosts, and one for each ban."""
     hosts: list[str] = []
     lone_tiebreakers: list[str] = []
     if drbd := site.drbd_of(replica):
@@ -166,6 +169,7 @@ def _unstarted_copies(site: Site, replica: Resource) -> Hits:
 
 
 def _more_copies(site: Site, replica: Resource, count: int, lone_tiebreakers: list[str]) -> Edits:
+    """Return the edits that set clone-max of the clone of `replica` to `count`."""
     if lone_tiebreakers:
         raise ByHand("a tiebreaker may also start without Pacemaker")
     return cib_value(site, "meta", replica.top, "clone-max", count)

@@ -77,7 +77,7 @@ class Rule:
         return [as_one(alike[key]) for key in sorted(alike)]
 
     def remarks(self, site: Site) -> tuple[Remark, ...]:
-        """Return the places and the texts of `hits`."""
+        """Return the place and the text of each hit of this rule in `site`."""
         return tuple(Remark(hit.place, hit.text) for hit in self.hits(site))
 
 
@@ -93,9 +93,13 @@ def rule(
     proved_by: str = "",
     is_race: bool = False,
 ) -> Callable[[Find], Rule]:
-    """Make a rule of a function. By default an error stops each fault on an existing cluster."""
+    """Return a decorator that turns a function which yields hits into a `Rule`.
+
+    By default an error stops each fault on an existing cluster.
+    """
 
     def make(find: Find) -> Rule:
+        """Return the `Rule` for `find`, with the three paragraphs of its docstring as the texts."""
         paragraphs = (find.__doc__ or "").split("\n\n")
         title, what, instead = (" ".join(paragraph.split()) for paragraph in paragraphs)
         name = find.__name__.replace("_", "-")

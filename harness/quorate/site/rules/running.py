@@ -193,6 +193,7 @@ def disk_full(site: Site) -> Hits:
 
 
 def _severity_of_changed_guests(site: Site) -> Severity:
+    """Return "error" if a VM runs with a disk that its definition lacks, or else "warning"."""
     return "error" if resources.lose_disks(site) else "warning"
 
 

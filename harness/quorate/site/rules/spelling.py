@@ -11,5 +11,5 @@ def nearly(word: str, known: Iterable[str]) -> str:
 
 
 def question(meant: str) -> str:
-    """Return the end of a sentence that offers the word `meant`, or "" without one."""
+    """Return "; did you mean MEANT?" for the end of a message, or "" if `meant` is empty."""
     return f"; did you mean {meant}?" if meant else ""

@@ -14,6 +14,7 @@ from quorate.site.site import Site
 
 
 def _moment(site: Site) -> simulation.Moment:
+    """Return the cluster's state as the CIB's status shows it; an empty one without a status."""
     return (
         simulation.present(site).began if node_attributes.has_state(site) else simulation.Moment()
     )
@@ -26,6 +27,7 @@ def _is_stuck(site: Site, failure: cib_status.Failure) -> bool:
 
 
 def _place_of_state(site: Site, node: str) -> Place:
+    """Return the file and line of the <node_state> of `node`, or else those of the CIB."""
     for element in site.cib.root.iterfind("status/node_state"):
         if element.get("uname") == node:
             return site.cib.at(element)
@@ -33,6 +35,7 @@ def _place_of_state(site: Site, node: str) -> Place:
 
 
 def _failure_hit(site: Site, failure: cib_status.Failure, text: str, state: str) -> Hit:
+    """Return the hit with `text` and `state` for the failed operation `failure`."""
     return Hit(
         site.cib.at(failure.element),
         text,

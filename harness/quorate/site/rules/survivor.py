@@ -9,6 +9,7 @@ from quorate.site.takeover import reachability
 
 
 def _severity_of_silent_devices(site: Site) -> Severity:
+    """Return "error" if a fence device without a status leaves a node unfenced, else "warning"."""
     for node_fencing in fencing.of_each(site).values():
         is_cause = any(defect.cause == "no status" for defect in node_fencing.defects)
         if is_cause and not node_fencing.works:

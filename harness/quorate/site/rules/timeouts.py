@@ -68,11 +68,13 @@ def timeout_short(site: Site) -> Hits:
 
 
 def _actions_short_of_time(resource: Resource) -> list[str]:
+    """Return the actions of `resource` whose timeout is below the least for its agent."""
     least_s = LEAST_S[resource.type]
     return [action for action in least_s if resource.timeout_s(action) < least_s[action]]
 
 
 def _advised_timeouts(site: Site, resource: Resource, actions: list[str]) -> Edits:
+    """Yield the edits that give `actions` of `resource` the timeouts that its agent advises."""
     for action in actions:
         yield from operation(site, resource, action, timeout=f"{ADVISED_S[resource.type][action]}s")
 
@@ -125,6 +127,7 @@ def failed_stop_not_fenced(site: Site) -> Hits:
 
 
 def _safe_reaction(site: Site, resource: Resource) -> Edits:
+    """Return the edits that set on-fail of `resource`'s stop: fence, or block without STONITH."""
     reaction = "block" if site.options["stonith-enabled"].off else "fence"
     return operation(site, resource, "stop", **{"on-fail": reaction})
 

@@ -61,6 +61,7 @@ def drbd_timeouts_contradict(site: Site) -> Hits:
 
 
 def _default_timeouts(site: Site, drbd: Drbd) -> Edits:
+    """Yield the edits that set each network timeout which `drbd` states back to its default."""
     for option, default in DEFAULT_TIMEOUTS.items():
         if drbd[option]:
             yield from drbd_option(site, drbd, "net", option, default)
@@ -84,6 +85,7 @@ def lost_peer_noticed_late(site: Site) -> Hits:
 
 
 def _short_ping_int(site: Site, drbd: Drbd) -> Edits:
+    """Return the edits that set `ping-int 1` for `drbd`, unless that risks a split brain."""
     goes_on_alone = not drbd.fences or (
         drbd.two_primaries and drbd.word("fencing") == "resource-only"
     )
@@ -169,6 +171,10 @@ def handler_ends_before_fencing(site: Site) -> Hits:
 
 
 def _longer_handler(site: Site, drbd: Drbd, needed_s: float) -> Edits:
+    """Yield the edits that give the fence-peer handler of `drbd` a timeout of `needed_s`.
+
+    The promotion gets enough time for that, too.
+    """
     wait_s = bounded(needed_s)
     without_timeout = re.sub(r" (-t|--timeout)[ =]\d+\b", "", drbd.handler.value)
     command = re.sub(r"(?<=\.sh)", f" --timeout {wait_s}", without_timeout, count=1)
@@ -256,6 +262,7 @@ def agent_outlasts_operation(site: Site) -> Hits:
 
 
 def _longer_operation(site: Site, resource: Resource, op: str, timeout_s: float) -> Edits:
+    """Return the edits that set the timeout of the operation `op` of `resource` to `timeout_s`."""
     return operation(site, resource, op, timeout=f"{bounded(timeout_s)}s")
 
 

@@ -52,16 +52,21 @@ DROP_OPTION = FixLabel("Replace what Pacemaker 3 no longer has")
 
 
 def with_pacemaker_3(severity: Severity) -> InUse:
-    """Return the `in_use` of a rule that has `severity` once a site runs Pacemaker 3."""
+    """Return a function that gives `severity` for a site with Pacemaker 3, or else "upgrade".
+
+    It is meant as the `in_use` of a rule.
+    """
     return lambda site: severity if versions.pacemaker(site) >= (3,) else "upgrade"
 
 
 def _options_in_use(site: Site) -> Severity:
+    """Return "warning" if the site's Pacemaker has dropped the old options, else "upgrade"."""
     removed_in = 2 if any(site.options[name] for name in OLD_DEFAULTS) else 3
     return "warning" if versions.pacemaker(site) >= (removed_in,) else "upgrade"
 
 
 def _agents_in_use(site: Site) -> Severity:
+    """Return "error" if the site's Pacemaker has already dropped the old agents, else "upgrade"."""
     removed_in = 2 if any(resource.standard == "heartbeat" for resource in site.resources) else 3
     return "error" if versions.pacemaker(site) >= (removed_in,) else "upgrade"
 
@@ -178,6 +183,7 @@ def option_removed(site: Site) -> Hits:
 
 
 def _replaced_option(site: Site, name: str) -> Edits:
+    """Yield any edits that replace or remove the outdated cluster option `name`."""
     if name == "stonith-action" and site.options[name].text == "poweroff":
         yield from cluster_option(site, name, "off")
     elif name == "concurrent-fencing" and site.options[name]:

@@ -25,13 +25,17 @@ NEWEST_MACHINE = FixLabel(
 
 
 def _corosync_in_use(site: Site) -> Severity:
+    """Return the severity of what Corosync 3 refuses: "upgrade", unless `site` runs Corosync 3."""
     if not versions.has_corosync_3(site):
         return "upgrade"
     return "error" if site.corosync.quorum else "warning"  # else it may be a part of the file
 
 
 def _handler_in_use(site: Site) -> Severity:
-    """Without the version of drbd-utils, it is a guess for the script of DRBD 9."""
+    """Return the severity of a fence-peer handler that misreads new CIBs, by the site's versions.
+
+    Without the version of drbd-utils, it is a guess for the script of DRBD 9.
+    """
     if any(replication.misreads_cib(site, link) for link in replication.links(site)):
         return "error"
     return "warning" if versions.pacemaker(site) >= (2, 1, 7) else "upgrade"
@@ -90,6 +94,7 @@ def handler_misreads_cib(site: Site) -> Hits:
 
 
 def _handler_that_reads_cib(site: Site, drbd: Drbd) -> Edits:
+    """Return the edits that give `drbd` the fence-peer wrapper, or raise ByHand for DRBD 9."""
     if replication.is_version_9(site, drbd):
         raise ByHand("DRBD 9 needs newer drbd-utils")
     return sound_handlers(site, drbd)

@@ -66,6 +66,7 @@ def quotes_in_value(site: Site) -> Hits:
 
 
 def _holds_quotes(resource: Resource, name: str, value: Value) -> bool:
+    """Return whether the `value` of the parameter `name` has quotes that are probably a mistake."""
     text = value.text
     if resource.type.startswith("fence_") and not name.startswith("pcmk_"):
         text = text.strip('"')  # fence agents take double quotes off their own parameters

@@ -18,6 +18,7 @@ KEEP_TPM = FixLabel(
 
 
 def _part_hit(part: Part) -> Hit:
+    """Return the hit that names the disk or device `part` of a VM."""
     return Hit(
         part.place,
         f"{part.guest.id}: {part.label}",
@@ -85,6 +86,7 @@ def tpm_state_deleted(site: Site) -> Hits:
 
 
 def _severity_of_firmware_state(site: Site) -> Severity:
+    """Return "error" if a VM's TPM state stays behind in a failover, or else "warning"."""
     parts = vm_parts.at_risk(site, "stays", "state")
     return "error" if any(part.need.element.tag == "tpm" for part in parts) else "warning"
 

@@ -75,6 +75,10 @@ def _short_wait_hit(site: Site, place: Place, text: str, timer: str) -> Hit:
 
 
 def _watchdog_wait(site: Site, wait_s: int) -> Edits:
+    """Yield the edits that set stonith-watchdog-timeout to `wait_s`, below stonith-timeout.
+
+    If need be, stonith-timeout is raised.
+    """
     if site.options["stonith-timeout"].seconds(60) <= wait_s:
         yield from cluster_option(site, "stonith-timeout", wait_s + wait_s // 5)
     yield from cluster_option(site, "stonith-watchdog-timeout", bounded(wait_s))
@@ -136,6 +140,7 @@ def sbd_name_wrong(site: Site) -> Hits:
 
 
 def _right_sbd_name(site: Site, node: str, name: str) -> Edits:
+    """Yield the edit that puts `name` after `-n` in SBD_OPTS on `node`."""
     options = sbd.options_on(site, node)
     words = options.text.split()
     if "-n" not in words[:-1]:
@@ -188,6 +193,7 @@ def watchdog_before_quorum_device(site: Site) -> Hits:
 
 
 def _longer_watchdog(site: Site, watchdog_s: int) -> Edits:
+    """Yield the edits that set SBD's watchdog to `watchdog_s`, and Pacemaker's wait to double."""
     if sbd.on_disks(site, "watchdog") or not sbd.settings(site):
         raise ByHand("the timeout is on SBD's disk, or /etc/default/sbd was not given")
     yield from _watchdog_wait(site, 2 * watchdog_s)
