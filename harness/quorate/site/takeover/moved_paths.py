@@ -45,7 +45,10 @@ def by_storage(
 
 
 def _is_replicated(site: Site, device: str) -> bool:
-    """Return whether DRBD has `device`, and can be primary for it. Without its files, it has."""
+    """Return whether `device` belongs to a DRBD resource that can become primary.
+
+    If DRBD's files are missing, that is assumed.
+    """
     by_name = re.fullmatch(r"/dev/drbd/by-res/([^/]+)(?:/(\d+))?", device)
     by_disk = device.replace("/drbd/by-disk/", "/")
     for drbd in site.drbds:

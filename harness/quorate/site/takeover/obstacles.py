@@ -42,7 +42,7 @@ class Obstacle(NamedTuple):
 
 @once
 def lasting(site: Site) -> list[Obstacle]:
-    """Return the obstacles that hold while all nodes are well."""
+    """Return what keeps resources from nodes even without any fault, such as a missing file."""
     obstacles = [*_missing_definitions(site), *_missing_replicas(site), *_files_not_included(site)]
     for (resource, node), lacks in unmet_requirements.every(site).items():
         if resource.is_fence_device:  # Pacemaker uses one that does not run: see `fencing.py`
@@ -54,7 +54,10 @@ def lasting(site: Site) -> list[Obstacle]:
 
 
 def failures(site: Site) -> Iterator[Obstacle]:
-    """Yield the fail counts that ban. With masked digests, the scheduler would clear them."""
+    """Yield an obstacle for each resource and node whose fail count has reached the threshold.
+
+    With masked digests, the scheduler would clear these fail counts.
+    """
     for name, node in site.cib.failed:
         if not (resource := site.cib.resources[name]).is_fence_device:
             yield Obstacle("failures", resource, node, f"{name} has failed too often on {node}")
@@ -85,6 +88,7 @@ def _files_not_included(site: Site) -> Iterator[Obstacle]:
 
 
 def _has_file(site: Site, node: str, file: str) -> bool:
+    """Return whether `file` is among the collected files of `node`."""
     return any(source.name == file for source in site.files.on_node(node) or ())
 
 
@@ -114,7 +118,7 @@ def meant_drbd(site: Site, replica: Resource) -> str:
 
 
 def stale_replicas(site: Site, active: Nodes, promoted: Nodes) -> Iterator[Obstacle]:
-    """Yield the replicas that do not get today's writes, or run without their files."""
+    """Yield an obstacle for each replica that misses current writes, or runs without its files."""
     for obstacle in lasting(site):
         resource = obstacle.resource
         secondaries = {*active.get(resource.id, ())} - {*promoted.get(resource.id, ())}

@@ -78,12 +78,12 @@ class _Move(NamedTuple):
 
     @property
     def source(self) -> Running:
-        """What was seen on the node that has the address now."""
+        """The collected state of the node that has the IP address now."""
         return self.site.running[self.active]
 
     @property
     def target(self) -> Running:
-        """What was seen on the node that would get it."""
+        """The collected state of the node that would get the IP address."""
         return self.site.running[self.node]
 
     @property
@@ -123,6 +123,7 @@ class _Move(NamedTuple):
                 yield Offer(self.resource, listener)
 
     def _is_owner(self, server: Resource, listener: Listener) -> bool:
+        """Return whether `listener` is a socket of `server` on the address's present node."""
         return servers.owns_socket(self.site, server, self.active, listener)
 
     def _is_outside(self, listener: Listener) -> bool:

@@ -44,6 +44,7 @@ def _automatic_ports(domain: Element) -> int:
 
 
 def _has_tcp_port(console: Element) -> bool:
+    """Return whether the <graphics> element `console` is VNC or SPICE on a TCP port."""
     kinds = {listen.get("type") for listen in console.iterfind("listen")}
     is_local = console.get("socket") or kinds & {"socket", "none"}
     return console.get("type") in ("vnc", "spice") and not is_local

@@ -58,7 +58,10 @@ def why_untested(site: Site, resource: Resource, node: str, comes: Comes) -> str
 
 
 def _why_test_proves_nothing(site: Site, resource: Resource, node: str, comes: Comes) -> str:
-    """Return why a failed test proves nothing: it lacks what moves with the resource."""
+    """Return why the failed configuration test of `resource` on `node` proves nothing, or "".
+
+    The test may lack a disk or an address that moves with the resource.
+    """
     running = site.running[node]
     if node in servers.runs_on(site, resource):
         return ""
@@ -110,7 +113,7 @@ def _foreign_addresses(site: Site, resource: Resource, node: str) -> Iterator[Re
 
 
 def own_listens(site: Site, resource: Resource, node: str) -> list[tuple[Place, tuple[str, ...]]]:
-    """Return where a node's configuration lets a server listen."""
+    """Return the addresses at which the server of `resource` is configured to listen on `node`."""
     return [*site.running[node].facts(resource.id, "listens")]
 
 

@@ -48,7 +48,7 @@ NO_SERVICE = re.compile(r"sshd|pacemaker|corosync|pcsd|rpc\.|rpcbind")
 
 
 def kind_of(resource: Resource) -> Server | None:
-    """Return the server that a resource starts."""
+    """Return the entry of `SERVERS` for the server that `resource` starts, or None."""
     name = resource.type.removesuffix(".service")
     return next((server for server in SERVERS if re.fullmatch(server.names, name)), None)
 
@@ -62,6 +62,7 @@ def may_serve(resource: Resource) -> bool:
 
 @once
 def _running_copies(site: Site) -> set[cib_status.Copy]:
+    """Return each resource and node on which the CIB's status shows it as running."""
     return cib_status.running(site.cib.root)
 
 
@@ -85,7 +86,7 @@ def owns_socket(site: Site, resource: Resource, node: str, listener: Listener) -
 
 
 def tests(site: Site, resource: Resource) -> Iterator[list[str]]:
-    """Yield the calls in collect_starts.sh for a resource."""
+    """Yield the words of each call in collect_starts.sh that tests whether `resource` can start."""
     if resource.standard == "systemd":
         yield ["unit", start_requirements.unit_of(resource)]
     kind, file = kind_of(resource), start_requirements.configuration_of(resource)
@@ -103,6 +104,7 @@ def _test_arguments(kind: Server, resource: Resource) -> list[str]:
     """Return the arguments of a server's test in collect_starts.sh, by `resource`."""
 
     def value(*names: str) -> str:
+        """Return the value of the first of the parameters `names` that the resource sets, or ""."""
         return next(filter(None, (resource.params[name].text for name in names)), "")
 
     program, user = value("httpd", "bin", "binpath"), value("user", "pgdba", "system_user")

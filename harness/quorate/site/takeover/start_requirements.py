@@ -46,6 +46,7 @@ def of(site: Site, resource: Resource, node: str) -> list[Want]:
 
 @once
 def _wants_by_resource_and_node(site: Site) -> dict[tuple[Resource, str], list[Want]]:
+    """Return what each resource needs on each node that was read, by resource and node."""
     return {
         (resource, node): _collect_wants(site, resource, node)
         for resource in site.resources
@@ -75,7 +76,7 @@ def _bridges_behind_networks(site: Site, wanted: list[Want], node: str) -> list[
 
 @once
 def networks_of(site: Site) -> dict[str, Facts]:
-    """Return what sets up the network of each node that was read."""
+    """Return the collected network configuration of each node that was read, by its name."""
     return {node: Facts(running) for node, running in site.running.items()}
 
 
@@ -92,6 +93,7 @@ def definition_on(site: Site, resource: Resource, node: str) -> Guest | None:
 
 @once
 def _definitions_by_file(site: Site) -> dict[str, Guest]:
+    """Return the VMs' definitions by the names of their files."""
     return {definition.file: definition for definition in site.definitions}
 
 

@@ -172,7 +172,7 @@ def _memory_lacks(site: Site, guest: Guest, node: str) -> Iterator[Lack]:
 
 
 def unasked(site: Site, resource: Resource, node: str) -> Iterator[str]:
-    """Yield what a resource needs on a node, where the outputs do not tell."""
+    """Yield the name of each need of `resource` of which it is not known whether `node` has it."""
     running = site.running[node]
     known: dict[str, Collection[str]] = {
         "path": running.paths,

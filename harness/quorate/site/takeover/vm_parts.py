@@ -45,13 +45,13 @@ class Part(NamedTuple):
 
     @property
     def shown_name(self) -> str:
-        """Its name, without what may be a secret."""
+        """The name of the part, without what may be a secret."""
         name = self.need.name
         return name if re.fullmatch(r"[\w<>/:. -]*", name) else quotable(name)
 
     @property
     def label(self) -> str:
-        """Its noun and name, such as `the disk /dev/vg0/data`."""
+        """The part in words for a message, such as `the disk /dev/vg0/data`."""
         return f"the {self.need.noun.removeprefix('the ')} {self.shown_name}".strip()
 
 
@@ -93,7 +93,10 @@ def deleted_tpms(site: Site) -> Iterator[Part]:
 
 
 def at_risk(site: Site, answer: Answer, *kinds: str) -> Iterator[Part]:
-    """Yield the unusual parts with an answer, of the VMs that may change their node."""
+    """Yield the unusual parts of movable VMs whose fate in a failover is `answer`, as "stays".
+
+    With `kinds`, only parts of these kinds count.
+    """
     for part in every(site):
         is_meant = part.answer == answer and not part.is_usual
         if is_meant and (not kinds or part.need.kind in kinds) and _may_move(site, part.guest):
@@ -119,7 +122,7 @@ def _may_move(site: Site, guest: Resource) -> bool:
 
 
 def _answer_for_need(site: Site, guest: Resource, need: GuestNeed) -> tuple[Answer, bool]:
-    """Return what a failover does to `need` of `guest`, and whether that is usual."""
+    """Return what a failover does to `need` of `guest`, as "stays", and whether that is usual."""
     if need.kind == "exclusive":
         return "taken" if _is_taken(site, guest, need) else "on each node", False
     if need.noun == "network disk on":
@@ -168,13 +171,17 @@ def _exclusive_needs(site: Site) -> dict[Resource, tuple[Element, list[GuestNeed
 
 
 def _is_cluster_address(site: Site, address: str) -> bool:
+    """Return whether an IPaddr or IPaddr2 resource has the IP `address`."""
     return any(
         resource.params["ip"].text == address for resource in site.cib.of_type("IPaddr", "IPaddr2")
     )
 
 
 def _answer_for_written_path(site: Site, guest: Resource, path: str) -> tuple[Answer, bool]:
-    """Return the answer for a path that no resource moves. That it exists proves nothing."""
+    """Return what a failover does to the data in `path`, and whether such a path is usual.
+
+    No resource moves `path`. That it exists on a node proves nothing.
+    """
     if moved_paths.is_beside_replicas(site, path) or storage_dependencies.providers(site, path):
         return "stays", False
     if _is_shared(site, guest, path):
