@@ -54,6 +54,7 @@ def _signs_by_agent(resource: Resource) -> Iterator[str]:
 
 
 def _is_address(text: str) -> bool:
+    """Return whether `text` is an IPv4 or IPv6 address."""
     try:
         ip_address(text)
     except ValueError:

@@ -103,7 +103,7 @@ def mixed_in(site: Site, settings: Mapping[str, Setting]) -> list[str]:
 
 
 def resources_of(site: Site, kind: str) -> list[Resource]:
-    """Return the resources of a kind in `ACTIONS`."""
+    """Return the resources of `kind`, a key of `ACTIONS`: "guest", "drbd", "ping" or "fence"."""
     fence = [resource for resource in site.resources if resource.is_fence_device]
     ping = site.cib.of_type("ping", "pingd")
     return {"guest": site.guests, "drbd": site.replicas, "ping": ping, "fence": fence}[kind]

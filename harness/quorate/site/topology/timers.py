@@ -60,6 +60,7 @@ def resource_timers(site: Site) -> dict[str, ResourceTimers]:
 
 
 def _monitor_timers(op: Values) -> Monitor:
+    """Return the interval, the timeout and the role of the monitor operation `op`."""
     return Monitor(
         interval_s=op["interval"].seconds(),
         timeout_s=op["timeout"].seconds(20),
@@ -75,6 +76,7 @@ def _fence_delay_s(site: Site) -> float:
     """
 
     def wait_s(device: Resource, node: str) -> float:
+        """Return the longest wait of `device` to fence `node`: its delays and SBD's msgwait."""
         return fence_device.longest_delay_s(device, node) + sbd.msgwait_s(site, device)
 
     by_node = fencing.of_each(site)

@@ -81,7 +81,7 @@ def topology_of(site: Site, workloads: Mapping[str, str]) -> Topology:
 
 
 def key_of(name: str) -> str:
-    """Return a workload's name in a topology."""
+    """Return the workload's `name` as a key of a topology, with `_` for each unusual character."""
     return re.sub(r"[^A-Za-z0-9_-]", "_", name)
 
 
@@ -108,7 +108,7 @@ def data_nodes(site: Site) -> list[str]:
 
 
 def _narrow_down(nodes: list[str], *choices: Collection[str]) -> list[str]:
-    """Return the `nodes` that are in each of `choices`.
+    """Return the `nodes` that are in each of `choices` which leaves at least two of them.
 
     A choice that would leave no failover is a mistake of the cluster, and is ignored.
     """
@@ -119,6 +119,7 @@ def _narrow_down(nodes: list[str], *choices: Collection[str]) -> list[str]:
 
 
 def _nodes_with_disk(site: Site, drbd: Drbd) -> list[str]:
+    """Return the nodes that have a disk for `drbd`, and so are not diskless."""
     hosts = replication.hosts_by_node(site, drbd)
     return [node for node, host in hosts.items() if host not in drbd.diskless]
 
@@ -155,6 +156,7 @@ def _stated_id(site: Site, node: str) -> int:
 
 
 def _describe_qdevices(site: Site) -> Raw:
+    """Return the quorum device's votes and address as keys of a topology; none without a device."""
     if not site.corosync.device:
         return {}
     host, votes = site.corosync.device["net"]["host"].value, site.corosync.device_votes
@@ -163,6 +165,7 @@ def _describe_qdevices(site: Site) -> Raw:
 
 
 def _ring_port(site: Site, ring: int) -> int:
+    """Return the UDP port of Corosync's ring number `ring`."""
     for interface in site.corosync.totem.all("interface"):
         if (interface["linknumber"] or interface["ringnumber"]).number(0) == ring:
             return interface["mcastport"].number(5405 + ring)
@@ -178,6 +181,7 @@ def _ping_attribute(site: Site) -> str:
 
 
 def _describe_fencing(site: Site) -> Raw:
+    """Return whether fencing is on, and each device's targets and delays, as keys of a topology."""
     devices = {}
     for device in fencing.devices(site):
         targets = fencing.targets(site, device)
