@@ -30,7 +30,7 @@ UTILIZATIONS = ("cpu", "host_memory", "hv_memory")
 
 
 def agents_of_vm(vm: Workload, plan: Plan, notes: Notes) -> Iterator[tuple[str, Agent]]:
-    """Yield the id and the agent of a VM, and of each resource below it."""
+    """Yield the id and the twin's agent for `vm`, and for each layer of its storage."""
     params = {"config": f"/etc/guests/{vm.name}.xml", "hypervisor": "qemu:///system"}
     # The agent would overwrite the user's sizes with those of the lab's guest.
     params |= {f"autoset_utilization_{name}": "false" for name in UTILIZATIONS}
@@ -59,7 +59,7 @@ def agents_of_storage(workload: Workload, plan: Plan, notes: Notes) -> Iterator[
 
 
 def agent_of_lock_manager(site: Site, notes: Notes) -> dict[str, Agent]:
-    """Return the agent of DLM by its id."""
+    """Return the twin's agent for DLM, with its parameters, under the id of the DLM resource."""
     agent = cluster_fs.AGENT, cluster_fs.dlm_parameters(site, notes)
     dlm = cluster_fs.lock_manager(site)
     return {dlm.id: with_own_params(dlm, *agent, notes)} if dlm else {cluster_fs.ADDED: agent}

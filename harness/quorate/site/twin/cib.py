@@ -57,7 +57,10 @@ def cib_of(site: Site, workloads: Sequence[Workload], plan: Plan, notes: Notes) 
 def _real_agents(
     site: Site, configuration: Element, workload: Workload, plan: Plan, notes: Notes
 ) -> dict[str, agents.Agent]:
-    """Return the agents of a workload by id. A VM or an address that it lacks is added."""
+    """Return the twin's agent for each resource of `workload`, by the resource's id.
+
+    A VM or an address that the workload lacks is added to `configuration`.
+    """
     if workload.added:
         _add_follower(configuration, workload.added, workload.owner, [*plan.topology.nodes])
     locks = {}

@@ -72,7 +72,7 @@ def _attributes_in_use(root: Element) -> list[str]:
 
 
 def _disguise_attribute(root: Element, name: str, notes: Notes) -> bool:
-    """Give a node attribute other values if its own may be secrets. Return whether it can stay.
+    """Replace secret-like values of the node attribute `name` by numbers; return whether it stays.
 
     Values that were equal stay equal, so a rule that compares them keeps its effect.
     """

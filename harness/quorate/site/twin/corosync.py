@@ -102,7 +102,10 @@ def _totem_lines(site: Site, plan: Plan, notes: Notes) -> Iterator[str]:
 
 
 def _former_defaults(site: Site, notes: Notes) -> Iterator[str]:
-    """Yield what an older Corosync took for granted. 3.1 came out with Pacemaker 2.0.5."""
+    """Yield the totem lines that give Corosync 3 the token and crypto defaults of the site's own.
+
+    Corosync 3.1 came out with Pacemaker 2.0.5.
+    """
     totem, version = site.corosync.totem, versions.pacemaker(site)
     has_old_syntax = totem["rrp_mode"] or totem["interface"]["bindnetaddr"]
     if totem and not totem["token"]:

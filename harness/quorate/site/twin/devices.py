@@ -67,7 +67,10 @@ def replace_fence_device(
 
 
 def _idle_actions(device: Resource) -> dict[str, str]:
-    """Return `monitor` for each action that switches nothing off. The lab's agent has no `diag`."""
+    """Return the value `monitor` for each action parameter of `device` that switches nothing off.
+
+    The lab's agent has no `diag`.
+    """
     return {
         name: "monitor"
         for name in ("pcmk_reboot_action", "pcmk_off_action")

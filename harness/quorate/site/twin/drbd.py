@@ -30,6 +30,7 @@ def drbd_of(site: Site, plan: Plan, notes: Notes) -> dict[str, str]:
     volumes = [*plan.volumes.values()] if plan.storage == "drbd" else []
 
     def file_text(dialect: Dialect, notes: Notes) -> str:
+        """Return the text of the twin's DRBD file, with all volumes, in the syntax of `dialect`."""
         lines = []
         for volume in volumes:
             lines += _resource_section(site, volume, plan, dialect, notes)

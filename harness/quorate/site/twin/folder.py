@@ -99,7 +99,7 @@ def _is_edited(file: Path, known_digests: set[str]) -> bool:
 
 
 def limits_text(objectives: Mapping[str, Any]) -> str:
-    """Return the file of a twin's limits."""
+    """Return the text of a twin's file of limits: an introduction, then `objectives` as YAML."""
     return ABOUT_LIMITS + _as_yaml(objectives)
 
 
@@ -110,14 +110,14 @@ def edited_limits(plan: Path) -> Path | None:
 
 
 def writer_of(limits: Path) -> Literal["twin", "user", "both"]:
-    """Return who has written a file of limits."""
+    """Return who has written the file `limits`: `quorate twin`, the user, or both."""
     if not (limits.name == OBJECTIVES and limits.is_file() and limits.with_name(WRITTEN).is_file()):
         return "user"
     return "twin" if _digest(limits.read_bytes()) in _written_digests(limits.parent) else "both"
 
 
 def derived_in(limits: Path) -> Callable[[str, float], bool] | None:
-    """Return a test of whether `quorate twin` wrote a key of `limits` with a value.
+    """Return a function that tells whether a key's value in `limits` came from `quorate twin`.
 
     A value for former timers counts too. The file of a user gives None.
     """

@@ -35,7 +35,7 @@ PROFILES = {"qdevice": "qdevice", "sbd": "shared-disk"}
 
 
 def machines_of(site: Site, vms: Sequence[Workload], notes: Notes) -> Raw:
-    """Return the part of a plan that the twin's files are made for."""
+    """Return the keys of the twin's plan for its nodes, guests, storage, rings and components."""
     topology, lab = topology_of(site, {}), load()
     notes.own.add("Nodes", *topology.nodes)
     release = release_of(site, notes)

@@ -63,7 +63,10 @@ class Made:
 
 
 def limits_for(timers: Timers) -> dict[str, Any]:
-    """Return the objectives of a twin. Only its user promises a time until redundancy."""
+    """Return the time limits that a twin's tests must keep, derived from the cluster's `timers`.
+
+    Only the twin's user promises a time until redundancy.
+    """
     classes = timed_limits(timers)
     for limits in classes.values():
         limits.get("hit", {}).pop("redundant_again_s", None)

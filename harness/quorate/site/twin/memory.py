@@ -31,7 +31,7 @@ def most_vms(site: Site) -> int:
 
 
 def _spare_mib(site: Site, vms: int) -> int:
-    """Return what this machine has left for each data node, beside so many of the smallest VMs."""
+    """Return the MiB that this machine can spare for each data node, beyond `vms` minimal VMs."""
     hosts = len(data_nodes(site))
     others_mib = THIRD_MIB * (len(site.nodes) - hosts + bool(site.corosync.device))
     node_mib = (int(psutil.virtual_memory().total * MOST_MEMORY) // 2**20 - others_mib) // hosts
@@ -39,7 +39,10 @@ def _spare_mib(site: Site, vms: int) -> int:
 
 
 def sizes_of(site: Site, vms: Sequence[Workload], notes: Notes) -> dict[str, Any]:
-    """Return the real sizes as keys of a plan, as far as the files state them."""
+    """Return the real memory of the nodes and of `vms`, and the lab's scale, as keys of a plan.
+
+    Only sizes that the files state are given.
+    """
     real = {vm.name: vm for vm in vms if vm.owner.is_guest}
     notes.replaced.add("Each node and each VM has one CPU, so no test shows a lack of CPUs")
     sizes = {name: _real_mib(site, vm.owner) for name, vm in real.items()}
@@ -100,6 +103,9 @@ def _rooms_mib(site: Site, others: dict[str, int], notes: Notes) -> dict[str, in
 
 
 def _scale(site: Site, sizes_mib: Sequence[int], room_mib: int) -> int:
-    """Return the scale at which the smallest VM is that of the lab, if the nodes then fit."""
+    """Return the number by which the lab divides all real memory sizes.
+
+    The smallest VM gets the size of the lab's guest, if the nodes then fit into this machine.
+    """
     most_mib = min(max(LEAST_ROOM_MIB, ROOM_MIB * len(sizes_mib)), _spare_mib(site, len(sizes_mib)))
     return max(1, min(sizes_mib) // GUEST_MIB, ceil(room_mib / max(1, most_mib)))

@@ -19,7 +19,7 @@ def plan_name(name: str) -> str:
 
 
 def distinct_name(name: str) -> str:
-    """Return a name for a plan that only `name` gives. An altered one gets a checksum."""
+    """Return `name` as a plan takes it, with a checksum if it had to change, so it stays unique."""
     return (
         name
         if plan_name(name) == name

@@ -22,14 +22,14 @@ class Topics:
             del self._names[text]
 
     def add_further(self, other: Topics, condition: str) -> None:
-        """Add what only the other topics have, as true under a condition."""
+        """Add the sentences and names that only `other` has, with `condition` in brackets."""
         for text, names in other._names.items():
             new = [name for name in names if name not in self._names.get(text, ())]
             if new or text not in self._names:
                 self.add(f"{text} ({condition})", *new)
 
     def lines(self, hide: Callable[[str], str], most: int = 10_000) -> list[str]:
-        """Return each sentence with its first names, and without secrets."""
+        """Return each sentence with at most `most` of its names, which `hide` masks."""
         return [
             f"{text}: {hide(named([*dict.fromkeys(names)], most))}" if names else text
             for text, names in self._names.items()
@@ -43,6 +43,6 @@ class Notes:
         self.own, self.replaced, self.left_out = Topics(), Topics(), Topics()
 
     def add_further(self, other: Notes, condition: str) -> None:
-        """Add what only the other notes say, as true under a condition."""
+        """Add the notes that only `other` has, with `condition` in brackets after each."""
         for name, topics in vars(self).items():
             topics.add_further(vars(other)[name], condition)

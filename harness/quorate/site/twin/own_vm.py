@@ -24,7 +24,10 @@ DISK = "devices/disk[not(@device) or @device='disk' or @device='lun'][1]"
 
 
 def devices_of(definition: Guest) -> dict[str, str | int]:
-    """Return the firmware, the sectors and the first card, as far as a plan can state them."""
+    """Return a VM's firmware, sector size and first network card as keys of a plan.
+
+    What a plan cannot state is left out.
+    """
     root, card = definition.root, card_of(definition)
     mac = str(root.xpath("string(devices/interface[1]/mac/@address)"))
     is_uefi = root.xpath("os[@firmware='efi' or loader/@type='pflash']")
@@ -53,12 +56,12 @@ def card_of(definition: Guest) -> str:
 
 
 def label_of(name: str, resource: str) -> str:
-    """Return a VM as the summary of a twin names it."""
+    """Return the VM's `name`, followed by its `resource` id in brackets if that differs."""
     return name if name == resource else f"{name} ({resource})"
 
 
 def split_off_own_vms(file: Path) -> tuple[dict[str, Any], Entries]:
-    """Return a twin's plan as it was before the user added an image, and what was added."""
+    """Return the twin's plan in `file` without the user's own VM images, and those VMs' entries."""
     with suppress(InputError, AttributeError, KeyError, TypeError):  # it is missing, or no twin's
         plan, entries = content(file, Plan), {}
         for name, guest in plan["guests"].items():

@@ -31,7 +31,7 @@ def keys_of_vms(site: Site, vms: Sequence[Workload], hide: Callable[[str], str])
 
 
 def keys_of_settings(twin: Site) -> dict[str, Any]:
-    """Return the keys below `twin` that remember what the files of `twin` state."""
+    """Return the keys of a plan that record the settings in the files of `twin`."""
     topology, settings = topology_of(twin, {}), settings_of(twin)
     return {
         "ping_attribute": topology.ping_attribute,

@@ -15,7 +15,10 @@ PACKAGES = ("apache2-bin", "nginx")
 
 
 def page_of(workload: Workload, service: Service) -> Page:
-    """Return how clients see a service. Without a web server, it is up while its last part is."""
+    """Return the settings of the web page by which the lab's clients see that `service` is up.
+
+    Without a web server, the page is up while the service's last part is.
+    """
     if service.web:
         return Page.model_validate({"server": kind_of(service.web)})
     if workload.database:
@@ -28,7 +31,7 @@ def page_of(workload: Workload, service: Service) -> Page:
 def agents_of(
     workload: Workload, service: Service, plan: Plan, notes: Notes
 ) -> Iterator[tuple[str, Agent]]:
-    """Yield the id and the agent of each resource of a service that the lab gives a job."""
+    """Yield the id and the twin's agent for each resource of `service` that the lab really runs."""
     name, page = workload.name, page_of(workload, service)
     ip = str(plan.guests[name].address)
     params = {"ip": ip, "cidr_netmask": str(plan.networks["lan"].prefixlen)}

@@ -26,12 +26,12 @@ class Service:
     """Its web server, which may be a clone."""
 
     def first(self, *kinds: str) -> Resource | None:
-        """Return the first member of one of the `KINDS`."""
+        """Return the first resource of the service that is of one of `kinds`, or None."""
         return next((member for member in self.members if kind_of(member) in kinds), None)
 
     @property
     def top(self) -> str:
-        """The id of the last member's group, or else its own."""
+        """The id of the group of the service's last resource, or else that resource's id."""
         last = self.members[-1]
         return last.parents[0].get("id", "") if last.parents else last.id
 

@@ -38,7 +38,10 @@ def release_of(site: Site, notes: Notes) -> str:
 
 
 def remedies_of(site: Site, notes: Notes) -> tuple[list[str], dict[str, Any]]:
-    """Return the components for the nodes' own settings, and their keys. The worst node counts."""
+    """Return the lab's components and plan keys that reproduce the nodes' system settings.
+
+    The worst node counts.
+    """
     settings = node_settings.settings_of(site)
     weight, score, ttl_ms = (
         settings["CPUWeight"],

@@ -32,7 +32,9 @@ WHY = "`quorate check` says why"
 def translate_files(
     site: Site, vms: Sequence[Workload], unbootable: Mapping[str, str], plan: Plan, notes: Notes
 ) -> tuple[dict[str, str], Site, list[str] | None]:
-    """Return the twin's files by name, the site that they describe, and the nodes of `wrapper_of`.
+    """Translate the configuration of `site` into the twin's CIB, corosync.conf and DRBD files.
+
+    Return them by name, the site that they describe, and the nodes of `wrapper_of`.
 
     Raises:
         Refused: Pacemaker or DRBD would refuse the files, or a VM would not start.
@@ -61,7 +63,7 @@ def translate_files(
 
 
 def as_installed(twin: Site, plan: Plan, vms: Sequence[Workload]) -> Site:
-    """Return the twin with what only its nodes will have: a version, and the VMs' definitions."""
+    """Return `twin` as its nodes will show it: with a dc-version and the VMs' definitions."""
     root = deepcopy(twin.cib.root)
     set_option(root, "dc-version", PACEMAKER[plan.release])
     sources = [

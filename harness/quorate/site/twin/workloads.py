@@ -114,7 +114,10 @@ def _services_with_storage(site: Site) -> Iterator[tuple[Resource, list[Resource
 
 
 def _real_layers(site: Site, resource: Resource) -> list[Resource]:
-    """Return all layers down to DRBD. Of those on a shared disk, only a cluster file system."""
+    """Return the storage layers of `resource` that the lab builds, from the top down.
+
+    Those are all layers down to DRBD. On a shared disk, it is only a cluster file system.
+    """
     stack = stack_of(site, resource)
     return stack if stack and stack[-1].type == "drbd" else [*filter(cluster_fs.type_of, stack[:1])]
 
@@ -163,7 +166,10 @@ def _why_not_promoted(site: Site, drbds: Sequence[Drbd], device: str) -> str:
 
 
 def _way_out(site: Site) -> str:
-    """Return what the user can do. No further file helps if the whole CIB is known."""
+    """Return the advice for a workload that the lab cannot run.
+
+    No further file helps if the whole CIB is known.
+    """
     return INSTEAD if site.cib.whole else WHOLE
 
 
