@@ -113,7 +113,7 @@ def _running_values(site: Site) -> Iterator[Value]:
 
 
 def unknown(site: Site) -> dict[str, list[str]]:
-    """Return the nodes of which no file shows a setting, by the rule that asks for it."""
+    """Return the nodes whose value of a setting is unknown, by the rule that checks the setting."""
     lacking = {}
     for name, known in by_node(site).items():
         nodes = [node for node in site.nodes if node not in known]

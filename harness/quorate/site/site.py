@@ -82,7 +82,7 @@ class Site:
         return self._folder_lacks(node, definition.name, self._definitions_by_owner)
 
     def _folder_lacks(self, node: str, name: str, by_owner: dict[str, set[str]]) -> bool:
-        """Return whether the folder of `node` repeats another node's, but without `name`.
+        """Return whether the folder of `node` lacks `name`, which a similar folder of a peer has.
 
         Folders that share no name are mere selections.
         """
@@ -160,7 +160,7 @@ class Site:
 
     @property
     def votes(self) -> int:
-        """All votes: as corosync.conf says, or else one for each node."""
+        """The total of the cluster's votes: as corosync.conf says, or else one for each node."""
         return max(self.corosync.votes, 0 if self.corosync.nodes else len(self.nodes))
 
     def drbd_of(self, replica: Resource) -> drbd.Drbd | None:
