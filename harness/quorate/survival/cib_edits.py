@@ -46,11 +46,15 @@ def put_in_standby(cib: Xml, nodes: Collection[str]) -> None:
 
 
 def _states(cib: Xml, nodes: Collection[str]) -> list[Xml]:
+    """Return the <node_state> elements of `nodes` in `cib`."""
     return [state for state in cib.iterfind("status/node_state") if state.get("uname") in nodes]
 
 
 def set_value(parent: Xml, tag: str, name: str, value: str) -> None:
-    """Change a setting in each set that has it. Add a set, unless one without a rule has it."""
+    """Set the nvpair `name` to `value` in each `tag` set of `parent` that has the nvpair.
+
+    Add a set, unless one without a rule has it.
+    """
     is_set = False
     for values in parent.iterfind(tag):
         for pair in (pair for pair in values.iterfind("nvpair") if pair.get("name") == name):

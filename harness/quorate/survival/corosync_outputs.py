@@ -70,7 +70,7 @@ def _note_member(tally: Tally, place: Any, line: re.Match[str]) -> None:
 
 
 def tally_in(answer: str) -> Tally | None:
-    """Return the count in a node's answer."""
+    """Return the first vote count in `answer`, an output of corosync-quorumtool; or None."""
     return next(iter(tallies(enumerate(answer.splitlines(), start=1))), None)
 
 
@@ -83,7 +83,7 @@ class LinkEnd(NamedTuple):
 
 
 def links_in(answer: str) -> dict[str, LinkEnd]:
-    """Return each link in a node's answer, by its number."""
+    """Return the state of each link in `answer`, an output of corosync-cfgtool, by its number."""
     links = {}
     for text in re.split(r"(?:LINK|RING) ID (?=\d+\s)", answer)[1:]:
         address = re.search(r"(?:addr|id)\s*= ([\w.:]+)", text)

@@ -15,7 +15,7 @@ WORKING = {"suspended": "no", "force-io-failures": "no", "quorum": "yes"}
 
 
 def facts_of(event: re.Match[str]) -> dict[str, str]:
-    """Return the keys and values of a line."""
+    """Return the `key:value` pairs of `event`, a matched line of `drbdsetup events2`."""
     return dict(word.partition(":")[::2] for word in event["facts"].split())
 
 
@@ -25,7 +25,7 @@ class DrbdState(NamedTuple):
     lines: list[dict[str, str]]
 
     def of(self, kind: str) -> list[dict[str, str]]:
-        """Return the lines of one kind."""
+        """Return the resource's lines of `drbdsetup events2` of one `kind`, such as "device"."""
         return [line for line in self.lines if line["kind"] == kind]
 
     def has(self, kind: str, key: str, value: str) -> bool:
@@ -33,24 +33,28 @@ class DrbdState(NamedTuple):
         return any(line.get(key) == value for line in self.of(kind))
 
     def peers(self, key: str = "kind", value: str = "connection") -> set[str]:
-        """Return the ids of all peers, or of those with a state."""
+        """Return the ids of the peers that have `value` for `key`; by default, of all peers."""
         lines = self.of("connection") + self.of("peer-device")
         return {line.get("peer-node-id", "0") for line in lines if line.get(key) == value}
 
     @property
     def is_primary(self) -> bool:
+        """Whether the DRBD resource is primary on this node."""
         return self.has("resource", "role", "Primary")
 
     @property
     def has_disk(self) -> bool:
+        """Whether this node is meant to have a disk, and so is no diskless client."""
         return not self.has("device", "client", "yes")
 
     @property
     def is_up_to_date(self) -> bool:
+        """Whether the disks of all volumes on this node are UpToDate."""
         return all(volume.get("disk") == "UpToDate" for volume in self.of("device"))
 
     @property
     def is_drbd_9(self) -> bool:
+        """Whether the lines come from DRBD 9: only that prints the key `client`."""
         return any("client" in volume for volume in self.of("device"))
 
 

@@ -12,7 +12,7 @@ NEW_NODE_STATES, READS_THEM = (2, 1, 7), (9, 28)
 
 
 def version_in(text: str) -> tuple[int, ...]:
-    """Return the numbers that a text begins with."""
+    """Return the version at the start of `text` as up to three numbers; () if there is none."""
     numbers = re.match(r"\d{1,4}(\.\d{1,4}){0,2}", text)
     return tuple(map(int, numbers[0].split("."))) if numbers else ()
 
@@ -55,7 +55,10 @@ class Handler(NamedTuple):
         return self.drbd_utils < READS_THEM if self.drbd_utils else not script[1]
 
     def fault(self, promote_timeout_s: float) -> str:
-        """Return why DRBD refuses the promotion, as the end of a sentence about it; or ""."""
+        """Return why this fence-peer handler makes a promotion fail, or "" if it does not.
+
+        The text is the end of a sentence about DRBD.
+        """
         if not self.command:
             return "has no fence-peer handler"
         if self.misreads_cib and script_wait_s(self.command) >= promote_timeout_s:

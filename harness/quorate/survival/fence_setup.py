@@ -64,7 +64,10 @@ class FenceSetup(Generic[D]):
 
     @cached_property
     def victims(self) -> list[str]:
-        """The members. A script may name them only in its fence devices."""
+        """The nodes that may have to be fenced: the members, or else those that devices list.
+
+        A script may name the members only in its fence devices.
+        """
         return self.nodes or [
             *dict.fromkeys(name for device in self.devices for name in listed(device))
         ]
@@ -160,7 +163,10 @@ class FenceSetup(Generic[D]):
 
     @cached_property
     def owners(self) -> dict[tuple[str, ...], str]:
-        """The first node that each outlet is given to. A stopped device comes last."""
+        """The node that each power outlet of a fence device belongs to: the first that has it.
+
+        A stopped device comes last.
+        """
         owners: dict[tuple[str, ...], str] = {}
         for device in sorted(self.configured, key=lambda device: device.is_stopped):
             for node in self.victims:

@@ -169,7 +169,10 @@ def idle_devices(setup: FenceSetup[D], fencing: Fencing[D]) -> Iterator[tuple[D,
 
 
 def _fencing_by_watchdog(setup: FenceSetup[D], node: str, others: list[str]) -> Fencing[D]:
-    """Return whether a lost node resets itself, and Pacemaker may wait for that."""
+    """Return the fencing of `node` by its watchdog alone: whether that works, and any defects.
+
+    It works if the lost node resets itself, and Pacemaker may wait for that.
+    """
     watchdog_devices = (device for device in setup.configured if device.type == "fence_watchdog")
     is_on = trusts_watchdog(setup.option) and not is_false(setup.option("stonith-enabled"))
     if not (is_on and all(setup.accepts(device, node) for device in watchdog_devices)):

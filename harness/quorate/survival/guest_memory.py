@@ -27,6 +27,7 @@ def boot_mib(domain: Any) -> int:
 
 
 def _stated_mib(domain: Any, tag: str) -> int:
+    """Return the size in the element `tag` of libvirt's `domain` in MiB; 0 if there is none."""
     for memory in domain.iterfind(tag):
         unit, size = memory.get("unit", "k").lower(), (memory.text or "").strip()
         factor = (1000 if len(unit) == 2 else 1024) ** "bkmgt".find(unit[:1])

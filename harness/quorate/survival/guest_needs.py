@@ -185,7 +185,10 @@ def _guest_folder(share: Any) -> Iterator[GuestNeed]:
 
 
 def _guest_hardware(device: Any) -> GuestNeed:
-    """Return the hardware that `device` passes through. A node can be asked for a PCI device."""
+    """Return the need for the node's hardware that `device` passes through to a VM.
+
+    A node can be asked for a PCI device.
+    """
     bus = device.get("type", "").replace("hostdev", "pci")
     addresses = device.findall("source/address") if bus == "pci" else []
     for address in addresses:

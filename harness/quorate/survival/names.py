@@ -28,7 +28,10 @@ def _without_domain(name: str) -> str:
 
 
 def quotable(text: str) -> str:
-    """Return the names that a value begins with. After a lost quote, the rest may be a secret."""
+    """Return the leading plain words of `text`, which are safe to show, and "…" for any rest.
+
+    After a lost quote, the rest may be a secret.
+    """
     words = text.split()
     names = [*takewhile(re.compile(r"[\w.,;:/+-]+").fullmatch, words)]
     return " ".join(names if names == words else [*names, "…"])

@@ -58,7 +58,7 @@ class Transition(NamedTuple):
 
 
 def transitions(cib: Xml, schedule: Callable[[Xml], tuple[bytes, bytes]]) -> Iterator[Transition]:
-    """Yield each transition when it is carried out in `cib`, up to one that changes no resource.
+    """Carry out Pacemaker's transitions in `cib` and yield each, until one changes no resource.
 
     `schedule` returns the report of crm_simulate on a CIB, and the graph of its transition.
     """
@@ -72,7 +72,10 @@ def transitions(cib: Xml, schedule: Callable[[Xml], tuple[bytes, bytes]]) -> Ite
 
 
 def synapses(graph: bytes) -> Iterator[Element]:
-    """Yield each action of a transition with those that it waits for. Only one is in memory."""
+    """Yield each <synapse> of the transition `graph`: an action, with those that it waits for.
+
+    Only one is in memory.
+    """
     for _, element in iterparse(BytesIO(graph)):
         if element.tag == "synapse":
             yield element

@@ -39,7 +39,7 @@ class Votes(NamedTuple):
 
     @classmethod
     def counted(cls, tally: Tally, size: int, setting: Callable[[str], str]) -> Votes:
-        """Return the votes of a running Corosync."""
+        """Return the `Votes` for `tally`, the vote count that a running Corosync has printed."""
         rest = tally.device_votes, tally.unbacked, tally.quorum
         return cls(tally.members, tally.expected, size, tally.flags, setting, *rest)
 
@@ -50,7 +50,9 @@ class Votes(NamedTuple):
         return 1 if TWO_NODE in self.flags and is_pair else max(self.quorum, self.expected // 2 + 1)
 
     def lack_without(self, gone: Collection[str], step: str = "lose", server: str = "") -> str:
-        """Return why the others have no quorum after `lose`, `stop` or `cut`, or "".
+        """Return why the cluster has no quorum without the node ids `gone`, or "" if it has.
+
+        `step` says how they go: `lose`, `stop` or `cut`.
 
         `server` is the name of the node with qnetd, if that is among those that are gone.
         """
@@ -81,7 +83,10 @@ class Votes(NamedTuple):
         return why
 
     def _gets_device(self, side: set[str], *, contested: bool) -> bool:
-        """Return whether qnetd may vote for `side`. If `contested`, the other side asks it too."""
+        """Return whether the quorum device may vote for the node ids in `side`.
+
+        If `contested`, the other side asks it too.
+        """
         if not self.device:
             return False
         is_last_man = self.setting("quorum.device.net.algorithm") == "lms"
