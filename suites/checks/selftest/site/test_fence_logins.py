@@ -150,7 +150,7 @@ def test_collect_on_request_and_a_nightly_run_make_no_login(device, quorate, tmp
     ini = f"addopts = --quorate-plan=twin\nquorate_nodes = {' '.join(NODES)}\nquorate_ssh = sh ssh"
     (tmp_path / "pytest.ini").write_text(f"[pytest]\n{ini}\n")
     origin = Origin.of(Request(tmp_path))
-    assert (origin._collect(), device.logins) == ([], [])
+    assert (origin._collect_from_nodes(), device.logins) == ([], [])
     quorate("collect", *NODES, "--ssh=sh ssh", "--into=asked")
     assert device.logins == [False]
 
