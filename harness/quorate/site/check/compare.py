@@ -162,7 +162,7 @@ def both_sides(paths: Sequence[Path], against: Sequence[Path]) -> tuple[Files, F
 
 
 def one_cluster(paths: Sequence[Path]) -> Files:
-    """Return the files of one side of a change."""
+    """Return the files of the cluster in `paths`. Raise InputError if there are several."""
     first, *others = clusters(paths)
     if others:
         both = f"{first.name} and {others[0].name}"
@@ -221,14 +221,20 @@ def _split(ours: Checked, theirs: Checked) -> tuple[list[BrokenRule], list[Broke
 
 
 def _keys(checked: Checked) -> Callable[[BrokenRule, Spot], tuple[str, str]]:
-    """Return a function that gives a finding its key, the same in both versions of the files."""
+    """Return a function that gives a finding a key without file names and line numbers.
+
+    So the key is the same in both versions of the files.
+    """
     names = sorted({source.name for source in checked.site.files.sources}, reverse=True)
     file = re.compile(rf"(?<!\S)(?:{'|'.join(map(re.escape, names))})(?::\d+)?(?!\w)")
     return lambda finding, remark: (finding.rule.name, file.sub("FILE", remark.text))
 
 
 def _actions_of_change(new: Site, old: Site) -> list[transition.Action] | None:
-    """Let the new site start from the state of the old one, and return what happens then."""
+    """Return Pacemaker's actions when the running `old` site gets the `new` configuration.
+
+    The forecasts of `new` then start from the resulting state. None means that it is not known.
+    """
     given = {source.name for source in new.files.of(*PACEMAKER)}
     is_damaged = any(remark.place.file in given for remark in new.unread)
     if is_damaged or not (new.cibs and is_possible(old)):
