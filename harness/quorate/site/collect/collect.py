@@ -256,7 +256,7 @@ def _mask_file(name: str, text: str, shared: list[str]) -> str:
 
 
 def _number_digests(output: str, known: list[str]) -> str:
-    """Return `output` with each digest's position in `known`, which gets the new ones.
+    """Return `output` with each digest replaced by its index in `known`; add new ones there.
 
     A password could be guessed from the digest of its file. A number only shows equal contents.
     """

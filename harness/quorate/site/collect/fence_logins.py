@@ -53,7 +53,10 @@ def is_fencing(site: Site) -> bool:
 
 
 def by_account(site: Site, askers: Collection[str]) -> dict[str, list[Question]]:
-    """Return the logins that `askers` are to make, by account. Each asks for a neighbour first."""
+    """Return the status questions that the nodes `askers` put to fence devices, by account.
+
+    Each node asks about a neighbour first.
+    """
     questions: dict[str, list[Question]] = {}
     fencing_of = fencing.of_each(site)
     nodes = [*fencing_of]

@@ -40,7 +40,7 @@ def script(site: Site, node: str, within_s: float = 180) -> str:
 
 
 def _ask_about_needs(site: Site, node: str) -> Iterator[str]:
-    """Yield the questions about what the resources and the stack need on `node`."""
+    """Yield the shell calls that look on `node` for what the resources and the stack need."""
     # libvirt may make bridges when it starts, so it is asked first.
     yield from _ask_libvirt(site, node)
     wants = [
