@@ -18,7 +18,7 @@ NO_STATE = (
 
 
 def not_in_files(site: Site, *, forecast: bool) -> Iterator[str]:
-    """Yield what was not checked, although all files were read."""
+    """Yield a line for each thing that could not be checked, although all files were read."""
     yield from (line for line in site.unchecked if line not in site.failed)
     if forecast and not has_state(site):
         yield NO_STATE.replace(", with good replicas", "") if degraded(site) else NO_STATE

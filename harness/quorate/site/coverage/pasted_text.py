@@ -69,7 +69,10 @@ def is_excused(site: Site, unread: Remark) -> bool:
 
 
 def lacks_sections(site: Site) -> bool:
-    """Return whether votes or replicas may be other than a post shows."""
+    """Return whether the given text of corosync.conf or of DRBD's files is incomplete.
+
+    The votes or the replicas may then be other than it shows.
+    """
     return any(_is_cut(site, source) for source in site.files.of("corosync", "drbd"))
 
 
@@ -111,7 +114,10 @@ def _weight_near_cuts(site: Site, source: Source, number: int) -> Weight:
 
 @once
 def _posts_by_file(site: Site) -> dict[str, list[Source]]:
-    """Return the parts of each mail or note. One file may have several configurations."""
+    """Return the sources that come from pasted text, such as a mail, by their file's name.
+
+    One file may have several configurations.
+    """
     posts: dict[str, list[Source]] = {}
     for source in site.files.sources:
         if source.is_post:
@@ -135,7 +141,7 @@ def _line(source: Source, number: int) -> str:
 
 
 def _is_cut(site: Site, source: Source) -> bool:
-    """Return whether `source` has a gap, or is a post that ends within a section."""
+    """Return whether `source` has an omission, or is pasted text with lines not understood."""
     if source.is_cut:
         return True
     unread = (place.line for place, _ in site.unread if place.file == source.name)
