@@ -49,7 +49,7 @@ class NextBoot:
                 self._steps.setdefault(step.device, []).append(with_real_port)
 
     def flaw(self, name: str, masters: tuple[str, ...] = ()) -> Flaw | None:
-        """Return why the interface `name` does not come back as it is, or None.
+        """Return why the next boot would not set up the interface `name` as it is now, or None.
 
         `masters` are the interfaces above it, which are being examined already.
         """

@@ -91,7 +91,7 @@ def sbd_disks(site: Site) -> Iterator[Drift]:
 
 
 def sbd_timeouts(site: Site) -> Iterator[Drift]:
-    """Yield the timeouts of SBD that contradict each other."""
+    """Yield a drift for each contradiction between SBD's timeouts, on a node or among nodes."""
     for node, running in site.running.items():
         yield from _timeouts_of_disks(node, running)
     if sbd.is_used(site) and fencing.is_on(site):
