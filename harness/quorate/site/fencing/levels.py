@@ -115,7 +115,10 @@ def misdirected(site: Site, device: Resource, node: str) -> Iterator[Defect]:
 
 
 def idle_devices(site: Site, fencing: Fencing[Resource]) -> list[tuple[Resource, Value]]:
-    """Return the devices that report a fencing and switch nothing off, each with that setting."""
+    """Return the devices in `fencing` that switch nothing off, each with the setting at fault.
+
+    They report a successful fencing all the same.
+    """
     idle = rules.idle_devices(_setup(site), fencing)
     return [(device, device.params[parameter]) for device, parameter in idle]
 
