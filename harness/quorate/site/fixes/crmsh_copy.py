@@ -30,7 +30,7 @@ class _Part(NamedTuple):
 
 
 def in_crmsh(text: str, edit: Edit) -> str:
-    """Return `text` with `edit`.
+    """Return the crmsh configuration `text` with `edit` made.
 
     Raises:
         Stop: it has no place for the edit.

@@ -145,7 +145,7 @@ def _replica_actions(
 
 
 def _without_digests(state: State) -> State:
-    """Return `state` so that the next change of a parameter counts as a restart."""
+    """Return `state` without op-digests, so that a later change of a parameter is a restart."""
     root = etree.fromstring(state.cib)
     etree.strip_attributes(root, "op-digest")
     return replace(state, cib=etree.tostring(root))
@@ -172,7 +172,10 @@ def _ready(waiting: Sequence[Edit], fixes: Sequence[Fix]) -> list[Edit]:
 
 
 def _calmest(stage: _Stage, edits: Sequence[Edit], needed: Sequence[Action]) -> tuple[Edit, _Stage]:
-    """Return the first of `edits` that causes only `needed` actions, or else the fewest others."""
+    """Return the one of `edits` that causes the fewest actions beyond `needed`, and its stage.
+
+    Of equal ones, the first is taken.
+    """
     tried = []
     for edit in edits:
         following = stage.after([edit])

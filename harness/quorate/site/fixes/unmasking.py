@@ -77,7 +77,7 @@ def _readable(text: str, copy: Copy, name: str) -> str:
 
 
 def _restore_lines(stored: str, masked: str, plain: str) -> str:
-    """Return `stored` with the line of `plain` for each line that is still as in `masked`."""
+    """Return `stored` with each line that is still as in `masked` unmasked from `plain`."""
     lines, plain_lines = split_lines(stored), split_lines(plain)
     masked_lines = split_lines(with_line_feeds(masked))
     if len(masked_lines) != len(plain_lines):

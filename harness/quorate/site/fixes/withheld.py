@@ -54,7 +54,10 @@ def _has_other_corosync_changes(site: Site, edits: Sequence[Edit]) -> bool:
 def _differs_beside(
     edits: Sequence[Edit], drifts: Sequence[Drift], sections: Iterable[Directive]
 ) -> bool:
-    """Return whether one of `drifts` is in a line of `sections` with more than `edits` replace."""
+    """Return whether one of `drifts` concerns more than the options that `edits` replace.
+
+    `sections` tell which options each line has.
+    """
     if not drifts:
         return False
     options_by_line: dict[Place, set[str]] = {}

@@ -14,7 +14,9 @@ from quorate.site.read.xml import Element
 
 
 def in_xml(text: str, edit: Edit) -> str:
-    """Return XML with `edit`. What it adds is indented as its neighbours are.
+    """Return the XML `text` with `edit` made.
+
+    What it adds is indented as its neighbours are.
 
     Raises:
         Stop: it has no place for the edit.

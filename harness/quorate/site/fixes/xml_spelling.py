@@ -44,7 +44,10 @@ def with_spelling_of(original: str, unedited: str, edited: str) -> str:
 
 
 def _respelled(spelled: str, old: str, new: str) -> str:
-    """Return the piece `new` as `spelled`, if it differs from `old` at most in its values."""
+    """Return the XML piece `new` with the user's layout of `spelled`, if only values changed.
+
+    `old` is the piece before the edit.
+    """
     if ATTRIBUTE.sub(r"\1", old) != ATTRIBUTE.sub(r"\1", new):
         return new
     changed = {*ATTRIBUTE.findall(new)} - {*ATTRIBUTE.findall(old)}
