@@ -58,7 +58,7 @@ def state_after_change(new: Site, old: Site, now: State) -> State:
 
 
 def actions(new: Site, old: Site, now: State, then: State) -> Iterator[Action]:
-    """Yield what has happened to each resource between two states."""
+    """Yield the action, such as a move, of each resource between the states `now` and `then`."""
     for name, resource in (old.cib.resources | new.cib.resources).items():
         before, after = tuple(now.running.get(name, ())), tuple(then.running.get(name, ()))
         done = then.actions.get(name, set())
