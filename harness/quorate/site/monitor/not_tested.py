@@ -11,7 +11,7 @@ from quorate.text import named
 
 
 def limits(site: Site) -> Iterator[str]:
-    """Yield what no call has tested on `site`, for each step of a failover."""
+    """Yield a phrase for each part of a failover on `site` that the monitor has not tested."""
     yield from _untested_fencing(site)
     yield from _untested_starts(site)
     if site.cib.of_type(*servers.ADDRESSES) and [*site.running] != site.nodes:
