@@ -56,7 +56,9 @@ def read_by(rule: Element) -> set[str]:
 
 @once
 def unknown(site: Site) -> set[str]:
-    """Return the attributes that rules read, and that a program of the site may set to any value.
+    """Return the node attributes that location rules read, and whose values cannot be known.
+
+    A program of the site may set them to any value.
 
     An attribute in the CIB's status is one of them: after a boot, only that program brings it back.
     """

@@ -21,7 +21,7 @@ FORMER = {
 
 
 def prepared(site: Site, *, with_state: bool = True) -> bytes:
-    """Return the CIB for the scheduler.
+    """Return the site's CIB, rewritten so that the installed crm_simulate can run it.
 
     It names no schema: a text for crm may mix the syntax of several, and Pacemaker 2 does not know
     that of Pacemaker 3. So this does itself what an upgrade of the schema means for the scheduler.
