@@ -100,7 +100,10 @@ def typeset_lines(name: str, data: bytes) -> Iterator[Remark]:
 
 
 def refused_encoding(data: bytes) -> str:
-    """Return what an editor has added to a file that its program then refuses, or ""."""
+    """Return what is wrong with the encoding of `data`, as "is in UTF-16"; or "".
+
+    An editor has added it, and the file's program then refuses the file.
+    """
     if decode_chunks([data])[1] != "utf-8":
         return "is in UTF-16"
     if data.startswith(codecs.BOM_UTF8):
