@@ -39,7 +39,10 @@ def _unmet_needs(site: Site, links: Links) -> Iterator[tuple[Resource, Resource,
 
 
 def constraint_names(user: Resource, disk: Resource, relation: str) -> Names:
-    """Return the names in a constraint between `user` and `disk`, with `relation` in its id."""
+    """Return the values for a remedy's placeholders in a constraint of `user` and `disk`.
+
+    `relation` goes into the constraint's id.
+    """
     follower = user.follower_of(disk)
     return {
         "USER": follower,

@@ -52,7 +52,7 @@ def _unfenced_hit(
 
 
 def _hits_of_cause(site: Site, cause: Cause) -> Hits:
-    """Yield the defects with `cause`, also where another device would do."""
+    """Yield a hit for each fencing defect with `cause`, even if another device can fence."""
     for node, node_fencing in fencing.of_each(site).items():
         for defect in node_fencing.defects:
             if defect.cause == cause:
