@@ -12,7 +12,10 @@ ANY_ADDRESS = re.compile(r"0(\.0\.0\.0)?|::|")
 
 
 def is_taken(need: GuestNeed, others: Iterable[GuestNeed], domains: Iterable[Element]) -> bool:
-    """Return whether other VMs can hold `need`, by their needs `others` and their `domains`."""
+    """Return whether another VM may occupy the port or name `need` on the same node.
+
+    `others` are the needs of the other VMs, and `domains` their definitions.
+    """
     if any(_are_rivals(need, other) for other in others):
         return True
     automatic = sum(_automatic_ports(domain) for domain in domains)

@@ -39,7 +39,7 @@ def refusals(site: Site, resource: Resource, node: str, comes: Comes) -> Iterato
 
 
 def is_proved(site: Site, resource: Resource, node: str) -> bool:
-    """Return whether a server's own test has passed on a node."""
+    """Return whether the configuration test of the server `resource` has passed on `node`."""
     results = {words[0] for _, words in site.running[node].facts(resource.id, "test")}
     return results == {"0"} and not site.running[node].facts(resource.id, "untested")
 

@@ -169,7 +169,7 @@ def _parameter_wants(resource: Resource) -> Iterator[Want]:
 
 
 def of_guest(guest: Guest) -> Iterator[Want]:
-    """Yield what a VM's definition names on its node."""
+    """Yield each file, device or network that the definition `guest` needs on its node."""
     for need in needs_of_guest(guest.root):
         if need.probe:
             yield Want(need.probe, need.noun, need.name, guest.at(need.element))
@@ -183,7 +183,7 @@ def is_provided(site: Site, want: Want) -> bool:
 
 
 def is_on_storage(site: Site, path: str) -> bool:
-    """Return whether a path comes and goes with a resource."""
+    """Return whether `path` is on DRBD, or is provided by a resource such as a file system."""
     links = (symlink.params["link"].text.rstrip("/") for symlink in site.cib.of_type("symlink"))
     is_linked = any(link and f"{path}/".startswith(f"{link}/") for link in links)
     return (

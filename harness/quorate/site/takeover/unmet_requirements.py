@@ -104,7 +104,7 @@ def _why_missing(site: Site, resource: Resource, want: Want, node: str) -> str:
 
 
 def may_appear(site: Site, resource: Resource, path: str) -> bool:
-    """Return whether a resource that starts earlier may bring a path with it."""
+    """Return whether `path` may come into being when a resource starts before `resource`."""
     if start_requirements.is_on_storage(site, path):
         return True
     volumes = (*storage_dependencies.VOLUMES, "drbd")
@@ -114,7 +114,7 @@ def may_appear(site: Site, resource: Resource, path: str) -> bool:
 
 
 def follows_untold_storage(site: Site, resource: Resource) -> bool:
-    """Return whether a resource starts after one that may bring any path with it."""
+    """Return whether `resource` starts after a resource that may provide unknown paths."""
     return any(
         leader.type in UNTOLD
         or leader.type.endswith(".mount")

@@ -56,7 +56,10 @@ class Part(NamedTuple):
 
 
 def of(site: Site, guest: Resource) -> list[Part]:
-    """Return the parts of a VM. A device that needs nothing of its node is none."""
+    """Return the disks and devices of the VM `guest` that need something of its node.
+
+    A device that needs nothing of its node is none.
+    """
     return [part for part in every(site) if part.guest is guest]
 
 
