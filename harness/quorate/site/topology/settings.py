@@ -97,7 +97,7 @@ def settings_of(site: Site) -> dict[str, Setting]:
 
 
 def mixed_in(site: Site, settings: Mapping[str, Setting]) -> list[str]:
-    """Return the keys for which some resource has another value than in `settings_of`."""
+    """Return the keys of `settings` for which some resource of `site` has another value."""
     stated = (*_option_values(site), *_operation_values(site))
     return [*dict.fromkeys(key for key, value in stated if value != settings[key])]
 
