@@ -20,7 +20,7 @@ from quorate.survival.cib_edits import child, set_value
 
 
 def cib_of(site: Site, workloads: Sequence[Workload], plan: Plan, notes: Notes) -> str:
-    """Return the CIB for the machines of a plan, in which these workloads run."""
+    """Return the text of the twin's CIB, in which `workloads` run on the machines of `plan`."""
     root = uniform_cib(site)
     configuration = child(root, "configuration")
     arbitrators = [node.name for node in plan.members if node not in plan.data_nodes]
@@ -148,7 +148,7 @@ def _ban_from_nodes(
 
 
 def _set_memory(site: Site, guest: Resource, primitive: Element) -> None:
-    """Write the utilization that the agent would take from the user's VM."""
+    """Give the twin's `primitive` the hv_memory that the agent would set for the real `guest`."""
     is_off = guest.params["autoset_utilization_hv_memory"].off
     counts = any(node.utilization["hv_memory"] for node in site.cib.nodes.values())
     if counts and not (is_off or guest.utilization["hv_memory"]) and site.maximum_mib(guest):

@@ -49,7 +49,7 @@ def corosync_of(site: Site, plan: Plan, notes: Notes) -> str:
 
 
 def section(name: str, lines: Iterable[str]) -> list[str]:
-    """Return the lines of a section, for Corosync or DRBD."""
+    """Return the lines of the section `name` of Corosync or DRBD: `lines`, indented, in braces."""
     return [f"{name} {{", *(f"    {line}" for line in lines), "}"]
 
 

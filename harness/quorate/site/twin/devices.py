@@ -99,7 +99,7 @@ def _timing_params(site: Site, device: Resource, plan: Plan, notes: Notes) -> di
 
 
 def add_missing_device(site: Site, root: Element, plan: Plan, notes: Notes) -> None:
-    """Add a device for a watchdog, or if the files do not show how nodes are fenced."""
+    """Add a fence device to the twin's CIB if `site` fences by watchdog, or shows no device."""
     if fencing.by_watchdog(site):
         notes.replaced.add("fence_virt after stonith-watchdog-timeout, for the watchdog", ADDED)
         delay = f"{ceil(sbd.waited_s(site) or 10)}s"

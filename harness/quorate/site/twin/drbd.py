@@ -48,7 +48,9 @@ def drbd_of(site: Site, plan: Plan, notes: Notes) -> dict[str, str]:
 def wrapper_of(
     site: Site, plan: Plan, text: str, notes: Notes
 ) -> tuple[list[str] | None, dict[str, str]]:
-    """Return the nodes that have the site's own wrapper, and its file. The oldest copy counts.
+    """Return the nodes that get the site's own fence-peer wrapper, and that file by its name.
+
+    The oldest copy counts.
 
     `text` is the twin's file for DRBD. With None for the nodes, this release's wrapper stands in.
     """

@@ -10,7 +10,7 @@ LINKS = ("backplane", "lan")
 
 
 def links_of(site: Site, topology: Topology, notes: Notes) -> tuple[list[str], str]:
-    """Return the network of each ring, and that of the replication."""
+    """Return the lab's network for each Corosync ring, and the one for DRBD's replication."""
     replication = "lan" if topology.replication == "lan" else "backplane"
     rings = _networks_of_rings(topology, notes) if site.corosync.totem else [replication]
     uses = [(network, f"ring {number}") for number, network in enumerate(rings)]

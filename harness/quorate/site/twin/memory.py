@@ -26,7 +26,10 @@ NO_SHORTAGE = "A lack of memory, which no test shows"
 
 
 def most_vms(site: Site) -> int:
-    """Return how many VMs this machine holds. Each data node needs memory for all."""
+    """Return how many VMs a twin of `site` can boot in the memory of this machine.
+
+    Each data node needs memory for all.
+    """
     return max(1, min(MOST_VMS, _spare_mib(site, 0) // (GUEST_MIB + QEMU_MIB)))
 
 

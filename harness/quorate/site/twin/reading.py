@@ -12,6 +12,6 @@ KINDS |= {WRAPPER: "wrapper"}
 
 
 def read_back(files: Mapping[str, str]) -> Site:
-    """Return the site that files of a twin describe."""
+    """Parse a twin's `files`, given as text by name, and return the site that they describe."""
     sources = [Source(name, KINDS[name], text) for name, text in files.items()]
     return Site(Files("the twin", sources))

@@ -22,7 +22,10 @@ def _packages_of_node(node: Running) -> dict[str, str]:
 
 
 def versions_of(site: Site, notes: Notes) -> dict[str, str]:
-    """Return the versions of the first data node. All nodes of a lab have one image."""
+    """Return the package versions for the twin: those of the site's first data node.
+
+    All nodes of a lab have one image.
+    """
     first, *others = collected_packages(site).items() or [("", {})]
     node, versions = first
     kernels = [name for name in versions if name.startswith("linux-image-")]
