@@ -153,7 +153,7 @@ class Secrets:
         return line
 
     def hide_known(self, text: str) -> str:
-        """Return `text` with masks for those of these secrets that are no public word."""
+        """Return `text` with each known secret masked, unless that secret is also a public word."""
         return self._anywhere.sub(MASK, text)
 
     def _mask_if_known(self, match: re.Match[str]) -> str:
