@@ -65,7 +65,7 @@ def set_value(parent: Xml, tag: str, name: str, value: str) -> None:
 
 
 def add_set(parent: Xml, tag: str, values: Mapping[str, str]) -> None:
-    """Add a set of settings to `parent`."""
+    """Add to `parent` a new set `tag`, such as `meta_attributes`, with `values` as nvpairs."""
     name = f"quorate-{parent.tag}-{parent.get('id')}-{len(parent)}"
     value_set = added(parent, tag, {"id": name})
     for key, value in values.items():

@@ -59,7 +59,7 @@ class DrbdState(NamedTuple):
 
 
 def replicas_in(answer: str) -> dict[str, DrbdState]:
-    """Return the DRBD resources in a node's answer."""
+    """Return the state of each DRBD resource in `answer`, an output of `drbdsetup events2`."""
     replicas: dict[str, DrbdState] = {}
     for event in (match for match in EVENT.finditer(answer) if match["change"] == "exists"):
         line = {**facts_of(event), "kind": event["what"]}

@@ -55,7 +55,7 @@ def host_list(device: Device) -> list[str]:
 
 
 def listed(device: Device) -> list[str]:
-    """Return the nodes that a device's parameters name, in small letters."""
+    """Return the nodes in the host list and the host map of `device`, in small letters."""
     return [*dict.fromkeys((*host_list(device), *host_map(device)))]
 
 
@@ -106,7 +106,10 @@ def wants_number(device: Device) -> bool:
 
 
 def outlets(device: Device, node: str) -> set[tuple[str, ...]]:
-    """Return what the device switches for a node; nothing if the agent finds that by its name."""
+    """Return a key for each outlet or machine that `device` switches to fence `node`.
+
+    There is none if the agent finds the machine by the node's name.
+    """
     plugs = plug(device, node)
     if device.param("pcmk_host_argument") and host_map(device):
         plugs = host_map(device).get(node.lower(), "")

@@ -113,7 +113,10 @@ class FenceSetup(Generic[D]):
         return by_name or by_pattern or by_attribute
 
     def attempts(self, node: str) -> list[tuple[Any, list[str]]]:
-        """Return the place and the devices of each level. Without levels, each device is one."""
+        """Return the place and the device ids of each fencing level that is tried for `node`.
+
+        Without levels, each device is one.
+        """
         if levels := self.levels_of(node):
             return [(self.place(level, ""), _devices_in_level(level)) for level in levels]
         return [(self.place(device, ""), [device.id]) for device in self._devices_for(node)]

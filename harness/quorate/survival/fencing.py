@@ -202,7 +202,10 @@ def _sbd_name_defects(
 
 
 def too_slow(setup: FenceSetup[D], device: D) -> Iterator[Defect]:
-    """Yield a defect if the agent waits until its timeout. Pacemaker's own delays extend that."""
+    """Yield a defect if `delay` and `power_wait` of `device` add up to its timeout, or more.
+
+    Pacemaker's own delays extend the timeout.
+    """
     names = [name for name in ("delay", "power_wait") if device.param(name)]
     wait_s = sum(seconds_in(device.param(name)) for name in names)
     if wait_s >= (limit_s := setup.timeout_s(device)) > 0:

@@ -31,7 +31,10 @@ class Headroom(NamedTuple):
 
 
 def headroom(vms_mib: Sequence[int], ram_mib: int, limit_mib: int) -> Headroom:
-    """Return what a node with `ram_mib` has left. Pacemaker gives its VMs at most `limit_mib`."""
+    """Return the memory that a node has left beside `vms_mib`, and the largest VM that fits.
+
+    The node has `ram_mib`. Pacemaker gives its VMs at most `limit_mib`.
+    """
     left_mib = ram_mib - host_mib(ram_mib) - sum(map(with_qemu_mib, vms_mib))
     fitting_mib = (left_mib - QEMU_MIB) * QEMU_SHARE // (QEMU_SHARE + 1)
     return Headroom(left_mib, max(0, min(fitting_mib, limit_mib - sum(vms_mib))))
@@ -43,7 +46,10 @@ def in_gib(mib: int) -> str:
 
 
 def headroom_in_words(room: Headroom) -> str:
-    """Return what is left and how large the next VM may be, as the end of a sentence."""
+    """Return the spare memory `room` in words, with the size that the next VM may have.
+
+    The text is the end of a sentence.
+    """
     if room.left_mib < 0:
         return f"{in_gib(-room.left_mib)} too little for the host and QEMU"
     left = f"{in_gib(room.left_mib)} left beside the host and QEMU"

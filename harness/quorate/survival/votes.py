@@ -45,7 +45,7 @@ class Votes(NamedTuple):
 
     @property
     def needed(self) -> int:
-        """The votes that give quorum."""
+        """The number of votes that are needed for quorum."""
         is_pair = self.quorum == 1 if self.quorum else self.expected <= 2
         return 1 if TWO_NODE in self.flags and is_pair else max(self.quorum, self.expected // 2 + 1)
 
