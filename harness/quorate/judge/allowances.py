@@ -84,7 +84,7 @@ EMULATED_IN_FORMAT_8_S = {
 
 
 def with_restart(record: Record, objective: OutageObjective) -> OutageObjective:
-    """Return an objective with its `restart_s`, which earlier formats added to a limit unnamed."""
+    """Return `objective` with `restart_s` filled in, if an old record hid that in the limit."""
     most_s, fault = slower_s(record, objective.guest), objective.name.removesuffix(".hit")
     if objective.restart_s is None and fault in MOVED and not record.has_observers(POWER_LOG.name):
         key = f"{objective.name}.{objective.service}.longest_s"  # of an inventory

@@ -38,13 +38,16 @@ def is_beyond_load(record: Record, finding: Finding) -> bool:
 
 
 def setbacks_s(record: Record) -> list[float]:
-    """Return when a node that no fault hit was lost, or an action may have timed out."""
+    """Return the times of unintended losses of nodes, and of failures that may be timeouts."""
     lost_s = (finding.from_s for finding in violations(record) if finding.is_of("I6", "I13"))
     return [*filter(None, lost_s), *timeouts_s(record)]
 
 
 def _is_fenced_by_loser(record: Record, node: str, at_s: float) -> bool:
-    """Return whether the only peer of `node` had booted and not joined, so it lost no token."""
+    """Return whether the only peer of `node` had rebooted and not yet joined at `at_s`.
+
+    Such a peer has lost no token.
+    """
     peers = {*record.opened.nodes} - {node}
     booted_s = [
         loss.until_s

@@ -122,7 +122,10 @@ def _troubles_in_view(
 
 
 def _state(subject: str, states: Sequence[str], nodes: Sequence[str] = ()) -> Finding:
-    """Return a finding about a state. Its words are those of the stack."""
+    """Return a finding that `subject` is in `states` on `nodes`, in the stack's own words.
+
+    Its words are those of the stack.
+    """
     facts: dict[str, JsonValue] = {"states": [*states], "nodes": [*nodes]}
     return Finding(rule="cause.state", subject=subject, facts=facts)
 

@@ -27,6 +27,7 @@ def cost_s(
     phases = [phase for cause in causes if (phase := lengthened_phase(record, cause, finding))]
 
     def beyond_s(allowed: list[Stretch]) -> float:
+        """Return the seconds of the period that the causes cover and `allowed` does not."""
         return period.covered_s([*phases, *allowed]) - period.covered_s(allowed)
 
     delays = list(injected_delays(record, finding))
@@ -38,7 +39,7 @@ def cost_s(
 
 
 def lengthened_phase(record: Record, cause: KnownCause, finding: Finding) -> Stretch | None:
-    """Return the time that `cause` has cost: from its first evidence, else from its fault.
+    """Return the period that `cause` has cost, from its first evidence or else its fault.
 
     The wait for a fencing or a start counts only until the last evidence before it.
     """

@@ -54,7 +54,7 @@ def forbids_pass(doubt: Doubt) -> bool:
 
 
 def is_explained(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool:
-    """Return whether one of the doubts can explain what was found."""
+    """Return whether one of `doubts` can explain `finding`, so that it may be the lab's."""
     if any(doubt.is_of("damaged") for doubt in doubts) or _all_witnesses_blind(finding, doubts):
         return True
     if finding.is_of("I3.early", "I3.unconfirmed") and _stop_unseen(record, finding, doubts):
@@ -92,7 +92,7 @@ def _rests_on_a_wrong_clock(finding: Finding, doubts: Sequence[Doubt]) -> bool:
 
 
 def _restart_unseen(record: Record, finding: Finding, doubts: Sequence[Doubt]) -> bool:
-    """Return whether a stop or a boot may have made an outage too long, and was missed."""
+    """Return whether a VM's stop or boot that no observer could see may explain `finding`."""
     if not is_within_restart(record, finding):
         return False
     blind = (part for doubt in doubts if _overlaps(doubt, finding, 0.0) for part in doubt.blinds)
@@ -100,7 +100,7 @@ def _restart_unseen(record: Record, finding: Finding, doubts: Sequence[Doubt]) -
 
 
 def _stop_unseen(record: Record, takeover: Finding, doubts: Sequence[Doubt]) -> bool:
-    """Return whether the old node's agent was blind when that node went off, maybe in order."""
+    """Return whether the node lost in `takeover` may have shut down while its agent was blind."""
     node, at_s = str(takeover.facts.get("lost")), takeover.from_s or inf
     node_faults = (fault for fault in record.faults if node in fault.victims)
     if any(effects_of(record, fault).power == "cut" for fault in node_faults):
@@ -113,7 +113,7 @@ def _stop_unseen(record: Record, takeover: Finding, doubts: Sequence[Doubt]) -> 
 
 
 def _blinds(doubt: Doubt, witness: Witness, finding: Finding) -> bool:
-    """Return whether the doubt is about the witness at that time.
+    """Return whether `doubt` makes `witness` unreliable at the time of `finding`.
 
     A clock that is wrong by a second explains no overlap of a minute.
     """
@@ -138,7 +138,10 @@ def _can_have_caused(record: Record, doubt: Doubt, finding: Finding) -> bool:
 
 
 def _hangs_in(hang: Doubt, finding: Finding) -> bool:
-    """Return whether a finding is about the guest, its console, or a wait that it has spoilt."""
+    """Return whether the guest's `hang` or crash in emulation can have caused `finding`.
+
+    That holds for a finding about the guest, its console, or a wait that the hang has spoilt.
+    """
     console = f"{hang.facts.get('node')}-{hang.subject}"
     is_of_console = hang.is_of("emulator.crash") and finding.facts.get("machines") == [console]
     is_concerned = is_of_console or guest_of(finding.subject) in (hang.subject, "")
@@ -146,7 +149,7 @@ def _hangs_in(hang: Doubt, finding: Finding) -> bool:
 
 
 def _load_can_have_caused(record: Record, doubt: Doubt, finding: Finding) -> bool:
-    """Return whether a disturbance at the time of the finding can be its cause."""
+    """Return whether the machine's load in `doubt` can be the cause of `finding`."""
     by = explained_by(finding)
     if is_beyond_load(record, finding):
         return False
@@ -170,7 +173,10 @@ def _disturbs(doubt: Doubt, finding: Finding) -> bool:
 
 
 def _unasked_s(doubts: Sequence[Doubt], outage: Stretch) -> float:
-    """Return for how long a stalled client hid either end of an outage. Its middle is certain."""
+    """Return the seconds at the ends of `outage` in which a stalled client sent no request.
+
+    The middle of the outage is certain.
+    """
     stalls = (_period(doubt) for doubt in doubts if doubt.is_of("load.client"))
     return outage.covered_s(
         stall
@@ -180,7 +186,10 @@ def _unasked_s(doubts: Sequence[Doubt], outage: Stretch) -> float:
 
 
 def _delay_s(record: Record, doubt: Doubt, finding: Finding) -> float:
-    """Return by how much a disturbance can have lengthened what has no objective."""
+    """Return by how many seconds the load in `doubt` can have lengthened `finding`.
+
+    This is for a finding without an objective.
+    """
     delay_s = _after_s(record, doubt) if By.FAILOVER in explained_by(finding) else 0.0
     if not doubt.is_of("load.slow"):
         return delay_s + doubt.length_s
@@ -189,7 +198,10 @@ def _delay_s(record: Record, doubt: Doubt, finding: Finding) -> float:
 
 
 def _excused_s(record: Record, missed: Finding, doubts: Sequence[Doubt], period: Stretch) -> float:
-    """Return how many seconds of an outage or a phase are those of the lab, or are tolerated."""
+    """Return the seconds of `period` that the lab has caused, or that are tolerated.
+
+    The period is an outage or a phase of the objective `missed`.
+    """
     excused_s = tolerated_s(record, missed, period)
     if missed.is_of("limit.phase"):  # it may include a phase whose end was not seen
         unseen = (
@@ -223,13 +235,13 @@ def _after_s(record: Record, doubt: Doubt) -> float:
 
 
 def _had_setback(record: Record, doubt: Doubt) -> bool:
-    """Return whether a node that no fault hit was lost then, or an action failed."""
+    """Return whether an unintended node loss or a timeout came during `doubt` or soon after."""
     from_s, until_s = _period(doubt)
     return any(from_s <= at_s <= until_s + AFTER_S for at_s in setbacks_s(record))
 
 
 def _was_forced(record: Record, failback: Finding) -> bool:
-    """Return whether an action has failed, or the guest's new node lost its power."""
+    """Return whether a failed action or a power loss of the new node may explain `failback`."""
     failed = any(event.view.failures for event in record.of(ClusterView))
     return failed or bool(losses_of_power(record, str(failback.facts.get("from"))))
 
@@ -241,7 +253,7 @@ def _may_remain(record: Record, doubt: Doubt) -> bool:
 
 
 def _overlaps(doubt: Doubt, finding: Finding, after_s: float) -> bool:
-    """Return whether the finding went on in the doubt, or began up to `after_s` after it."""
+    """Return whether `finding` overlaps `doubt` in time, or began up to `after_s` after it."""
     (from_s, until_s), (began_s, ended_s) = _period(doubt), _period(finding)
     return began_s <= until_s + after_s and from_s <= ended_s
 
@@ -253,7 +265,7 @@ def _period(finding: Finding) -> Stretch:
 
 
 def _last_sign_s(record: Record, failure: Doubt) -> float:
-    """Return since when the failure of the lab can be the cause.
+    """Return the earliest time from which the lab's `failure` can have had effects.
 
     The lab reports its load every second, as long as it lives. A failure while the evidence is
     collected, or afterwards, is no cause of what was observed before.

@@ -93,7 +93,7 @@ class GuestObjective:
     """For reads and writes of an own VM: the parts of the limit that need evidence."""
 
     def events_for(self, guest: str) -> Iterator[Event]:
-        """Yield the events that put these limits for a guest on record."""
+        """Yield the events that store these limits in the record, as objectives for `guest`."""
         services: dict[Access, OutageLimits] = {
             "reads": self.limits.reads,
             "writes": self.limits.writes,

@@ -29,7 +29,10 @@ class Verdict(StrEnum):
 
     @property
     def is_green(self) -> bool:
-        """Whether it lets a run exit with 0. Only PASS counts as passed."""
+        """Whether this verdict lets a run exit with 0.
+
+        Only PASS counts as passed.
+        """
         return self not in (Verdict.FAIL, Verdict.INVALID)
 
 
@@ -111,11 +114,11 @@ class Breach(Stored):
 
     @property
     def rule(self) -> str:
-        """The rule by which the cluster's owner accepts it."""
+        """The name under which a risk accepts this breach: its known cause, or else its rule."""
         return self.cause or self.finding.rule
 
     def is_named_by(self, risk: Risk) -> bool:
-        """Return whether `risk` is about it, whatever the risk's last day and bound."""
+        """Return whether `risk` names this breach, whatever the risk's last day and bound."""
         if risk.rule == self.rule:
             return risk.is_about(self.rule, self.subject, self.detail)
         return risk.is_about(self.finding.rule, self.subject, risk.finding)

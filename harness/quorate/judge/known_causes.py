@@ -85,7 +85,7 @@ TABLE = TypeAdapter(list[KnownCause]).validate_python(
 
 @once
 def possible_causes(record: Record) -> list[KnownCause]:
-    """Return the causes whose faults the test has injected, and then those that it states."""
+    """Return the known causes that fit the injected faults, then the test's own known gaps."""
     causes: list[KnownCause] = []
     for cause in TABLE:
         for fault in _first_faults(record, cause):
@@ -119,7 +119,11 @@ def _cause_of_gap(gap: KnownGap) -> KnownCause:
 
 
 def _first_faults(record: Record, cause: KnownCause) -> Sequence[FaultInjecting | None]:
-    """Return each fault that can be the first of `cause`, if the record has all that it needs."""
+    """Return the injected faults that match the first entry of `cause.faults`.
+
+    There are none unless the record has all that the cause needs. A cause without faults gives
+    [None].
+    """
     if not cause.faults:
         return [None]
     faults_by_form = [

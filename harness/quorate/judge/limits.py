@@ -110,7 +110,7 @@ class _OwnClasses(dict[str, FaultObjectives]):
 
 
 def check(file: Path) -> None:
-    """Check a file of objectives.
+    """Raise InputError if the limits in `file` have a mistake.
 
     Raises:
         InputError: names the file and all mistakes in it, in one line.
@@ -119,7 +119,7 @@ def check(file: Path) -> None:
 
 
 def warnings_of(file: Path, timers: Timers) -> Iterator[str]:
-    """Yield why a file of objectives may not do in this run what its writer wants."""
+    """Yield a warning for each setting in the limits `file` that is ignored or too tight."""
     if "tcg" in content(file, FileLimits):
         yield f"{file}: tcg has no effect, since one set of limits holds everywhere; delete it"
     if low := too_low(in_force(file, timers), timers):
@@ -132,7 +132,7 @@ def load(
     *,
     is_derived: Callable[[str, float], bool] | None = None,
 ) -> Objectives:
-    """Read the objectives. The file states what differs from the shipped one.
+    """Return the objectives in `file`, which states what differs from the shipped limits.
 
     With `timers`, the shipped limits grow with them. Another file's limits stand as written.
     A twin's file lists all limits: `is_derived(key, value)` tells those that Quorate wrote there.
@@ -145,12 +145,14 @@ def load(
     values, derived = limits.model_dump(exclude_none=True), limits_of(timers)
 
     def is_stated(key: str) -> bool:
+        """Return whether the user has set the limit `key`, so that it is not a derived one."""
         if key.endswith(REDUNDANCY) or (not is_derived and limit_at(written, key)):
             return bool(limit_at(written, key))
         value = limit_at(values, key)
         return value != limit_at(derived, key) and not (is_derived and is_derived(key, value))
 
     def objective_named(name: str, class_limits: BystanderLimits) -> GuestObjective:
+        """Return `class_limits` as the objective `name`, noting which limits the user set."""
         stated = frozenset(key for key in ADAPTED if is_stated(f"{name}.{key}"))
         return GuestObjective(name, class_limits, stated=stated)
 
@@ -167,9 +169,9 @@ def load(
 
 
 def with_seen_restarts(objectives: Objectives, timers: Timers, restart_s: int) -> Objectives:
-    """Return the `objectives` of real servers, in which `restart_s` excuses only what is seen.
+    """Return `objectives` in which `restart_s` is allowed only for an observed VM restart.
 
-    A limit that the user has written stays whole.
+    This is for real servers. A limit that the user has written stays whole.
     """
     bare, whole = limits_of(timers, 0), limits_of(timers, restart_s)
     changed: dict[str, Any] = {}
@@ -188,7 +190,7 @@ def with_seen_restarts(objectives: Objectives, timers: Timers, restart_s: int) -
 def in_force(
     file: Path, timers: Timers | None = None, restart_s: int | None = None
 ) -> dict[str, Any]:
-    """Return a file's limits over those of `limits_of`, as a complete file.
+    """Return all limits that apply: those in `file`, completed by those of `limits_of`.
 
     A file with all classes stands as it is written: a phase that it leaves out has no limit.
     """
@@ -204,7 +206,10 @@ def in_force(
 
 
 def _classes_in(file: Path) -> dict[str, Any]:
-    """Return the classes that a file states, at its top or below `kvm`, as a twin has them."""
+    """Return the limits by fault class that `file` states, at its top or below `kvm`.
+
+    A twin has them below `kvm`.
+    """
     stated = content(file, FileLimits)
     below = stated.pop("kvm", {})
     if not isinstance(below, dict):

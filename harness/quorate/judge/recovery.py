@@ -46,7 +46,10 @@ class Recovery:
 
 
 def recovery(record: Record, guest: str, since_s: float) -> Recovery | None:
-    """Return where the recovery from an outage stopped; None if nobody saw the guest before it."""
+    """Return the step at which the recovery of `guest` from its outage at `since_s` stopped.
+
+    It is None if nobody saw the guest before the outage.
+    """
     runs, end_s = running(record, guest), record.observed_until_s - RECENT_S
     old = max(
         (span for span in runs if span.first_s <= since_s),
@@ -77,9 +80,10 @@ def recovery(record: Record, guest: str, since_s: float) -> Recovery | None:
 
 
 def is_dead_end(record: Record, finding: Finding) -> bool:
-    """Return whether a wait ended early because of the configuration, so more time had not helped.
+    """Return whether `finding` is a wait that the configuration made hopeless.
 
-    Lack of CPU can bar a guest too: by a failed action, or by a ban of the fence-peer handler.
+    Such a wait has ended early, and more time had not helped. Lack of CPU can bar a guest too: by a
+    failed action, or by a ban of the fence-peer handler.
     """
     reason, view = str(finding.facts.get("reason")), last_view(record)
     if any(
@@ -100,7 +104,7 @@ def last_view(record: Record) -> Pacemaker:
 
 
 def _missing_step_of_fencing(record: Record, host: str, fault_s: float) -> Step | None:
-    """Return the missing step if the node had to be fenced."""
+    """Return "fencing" or "detection" if the recovery from the loss of `host` stopped there."""
     if any(node == host and line.at_s >= fault_s for line, node in requests(record)):
         return "fencing"
     sudden = (fault for fault in record.faults if effects_of(record, fault).power != "shut down")
@@ -113,7 +117,7 @@ def _missing_step_of_fencing(record: Record, host: str, fault_s: float) -> Step 
 
 
 def _missing_step_on_old_node(record: Record, guest: str, host: str) -> Step | None:
-    """Return the missing step if Pacemaker still has the guest on its former node."""
+    """Return "stop" or "detection" if Pacemaker still has `guest` on its former node `host`."""
     resource_id = record.topology.guests[guest].resource
     for resource in last_view(record).resources:
         if resource.name == resource_id and host in resource.nodes and resource.role != "Starting":

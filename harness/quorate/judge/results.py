@@ -44,7 +44,7 @@ class Measured(Finding):
 def results_of(
     record: Record, objective: Timed, *, excused: Excused = lambda _: 0.0, slow: bool = False
 ) -> Iterator[Measured]:
-    """Yield the results of an objective.
+    """Yield each value that was measured for `objective`, with whether it met the limit.
 
     With `slow`, a request may be slow on a slow machine.
     """
@@ -72,7 +72,7 @@ def result_of_losses(record: Record, objective: LossObjective) -> Measured:
 
 
 def countable_outages(outages: Sequence[Outage]) -> list[Outage]:
-    """Return the outages without one that may be only a slow last request."""
+    """Return `outages` without an unended one that may be only a slow last request."""
     return [
         outage
         for outage in outages
@@ -138,7 +138,7 @@ def _result_of_service(
 
 
 def _with_delays(rest: Measured, outages: Sequence[Outage], delays: Sequence[Stretch]) -> Measured:
-    """Return the result of an outage with the delays that the test injected, in value and limit."""
+    """Return the result `rest` with the injected `delays` added to its value and its limit."""
     for whole in (
         Stretch(outage.began_s, outage.ended_s)
         for outage in outages
@@ -151,7 +151,7 @@ def _with_delays(rest: Measured, outages: Sequence[Outage], delays: Sequence[Str
 
 
 def _silent_until_fenced(record: Record, outages: Sequence[Outage]) -> list[Outage]:
-    """Return the outages as if the guest had not answered between the fault and the fencing."""
+    """Return `outages` with those between the fault and the fencing merged into one."""
     fault_s = min((fault.at_s for fault in record.faults), default=record.end_s)
     fenced_s = min((line.at_s for line, _ in confirmations(record)), default=fault_s)
     early = [outage for outage in outages if fault_s < outage.ended_s and outage.began_s < fenced_s]
@@ -169,7 +169,10 @@ def _as_measured(finding: Finding, met: bool | None) -> Measured:
 def _limit_of(
     record: Record, objective: OutageObjective, whole: Sequence[Outage], rest: Outage | None
 ) -> Limit:
-    """Return the limit for the rest of an outage. A boot lies at the end of the whole one."""
+    """Return the limit for `rest`, the part of one of the `whole` outages that is not excused.
+
+    A boot lies at the end of the whole one.
+    """
     if rest is None:
         return limit_for(record, objective, Stretch(0.0, 0.0))
     ended_s = max(outage.ended_s for outage in whole if outage.began_s < rest.ended_s)
@@ -209,7 +212,7 @@ def _compare_outages(
 def _results_of_phase(
     record: Record, objective: PhaseObjective, excused: Excused
 ) -> Iterator[Measured]:
-    """Yield the result of a phase.
+    """Yield the measured length of the failover phase that `objective` limits.
 
     A phase that was not observed is not measured. It yields nothing if the failover had no answer.
     """

@@ -39,7 +39,7 @@ SHOWS = {
 
 
 def untested(record: Record) -> Iterator[Finding]:
-    """Yield what the test did not see."""
+    """Yield a note for each thing that the test did not wait for, observe or limit."""
     if not record.return_awaited:
         absent = [node for node in record.opened.nodes if away(record, node)]
         yield from [notes.untested_return(node) for node in absent] or [notes.untested_end()]

@@ -49,7 +49,7 @@ Check = Callable[[Record, str], Missed]
 
 
 def contradictions(record: Record) -> Iterator[Doubt]:
-    """Yield the first thing that each witness has missed."""
+    """Yield a doubt for the first event that each observer missed and another one saw."""
     of_nodes: dict[str, Check] = {
         "power_log": _missed_by_power_log,
         "journals": _missed_by_journal,
@@ -237,7 +237,7 @@ def _unseen_actions(record: Record, guest: str) -> Missed:
 
 
 def _has_later_sample(record: Record, node: str, at_s: float) -> bool:
-    """Return whether the node's agent has taken a sample soon after that moment."""
+    """Return whether the agent on `node` took a sample soon after `at_s`."""
     soon = Stretch(at_s + APART_S / 2, at_s + 2 * APART_S)
     return any(sample.node == node and soon.has(sample.at_s) for sample in record.of(NodeSample))
 
@@ -262,7 +262,7 @@ def _missed_by_clients(record: Record, guest: str) -> Missed:
 
 
 def _has_booted(record: Record, guest: str, old: GuestProcess, new: GuestProcess) -> bool:
-    """Return whether the new process has replaced the old one without its memory."""
+    """Return whether `guest` booted anew between its processes `old` and `new`."""
     restored = any(
         change.guest == guest and change.detail in RESTORED for change in record.of(DomainChange)
     )
@@ -293,7 +293,7 @@ def _missed_in_migration(record: Record, guest: str) -> Missed:
 
 
 def _hosts(record: Record, guest: str, at_s: float, more_s: float) -> set[str]:
-    """Return where the guest ran, if each process had been `more_s` longer at both ends."""
+    """Return the nodes that ran `guest` at `at_s`, give or take `more_s` seconds."""
     ran = processes(record, guest)
     return {
         process.node
@@ -309,7 +309,7 @@ def _was_watched(record: Record, guest: str, at_s: float) -> bool:
 
 
 def _new_hosts(record: Record, guest: str) -> set[str]:
-    """Return the nodes to which the cluster moved the guest, if it answered afterwards."""
+    """Return the nodes to which the cluster moved `guest`, if it answered afterwards."""
     last_s = max((read.answered_s or 0.0 for read in read_samples(record, guest)), default=0.0)
     moved = (new for old, new in pairwise(processes(record, guest)) if old.node != new.node)
     return {

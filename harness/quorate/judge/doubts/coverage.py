@@ -20,7 +20,7 @@ RATE_TOLERANCE = 0.9
 
 
 def holes(record: Record) -> Iterator[Doubt]:
-    """Yield every gap that is too long and every rate that is too low."""
+    """Yield a doubt for each observer that is absent, had a long gap, or sampled too slowly."""
     limits = record.opened.observers
     for scope in OBSERVERS:
         if scope.name not in limits and record.has_observers(scope.name):
@@ -32,7 +32,7 @@ def holes(record: Record) -> Iterator[Doubt]:
 
 
 def blind(event: Blind) -> Doubt:
-    """Return the doubt about what an observer itself reports that it did not see."""
+    """Return the doubt for `event`, in which an observer reports that it could not observe."""
     doubt = unseen.blind(
         event.part, (event.at_s, None), observer=event.observer, reason=event.reason
     )
@@ -42,7 +42,7 @@ def blind(event: Blind) -> Doubt:
 def _gaps_of_part(
     record: Record, scope: Scope, part: Watched, watching: Watching
 ) -> Iterator[Doubt]:
-    """Yield the longest hole in what was seen of `part`, and a rate that is too low."""
+    """Yield a doubt if `part` went unobserved for too long, and one if its rate was too low."""
     gap = _longest_gap(record, part)
     limit_s = max(watching.longest_hole_s, _harmless_s(record, scope))
     if gap.length_s > limit_s:
@@ -63,7 +63,7 @@ def _harmless_s(record: Record, scope: Scope) -> float:
 
 
 def _longest_gap(record: Record, part: Watched) -> Stretch:
-    """Return the longest period between two observations or exempt periods."""
+    """Return the longest period in which `part` was not observed and was not exempt."""
     since_s, until_s = record.settled_s, record.observed_until_s
     known = sorted([*zip(part.seen_s, part.seen_s, strict=True), *part.exempt])
     begin_s = end_s = since_s
@@ -77,9 +77,10 @@ def _longest_gap(record: Record, part: Watched) -> Stretch:
 def _too_low(
     record: Record, part: Watched, watching: Watching, gap: Stretch
 ) -> tuple[Stretch, float] | None:
-    """Return the lowest rate of any ten seconds, in steps of five, if it is too low.
+    """Return the window with the lowest sampling rate of `part`, and that rate, if too low.
 
-    A gap that could hide no missed limit does not count.
+    A window has ten seconds, and one begins every five. A gap that could hide no missed limit does
+    not count.
     """
     since_s, until_s = record.settled_s, record.observed_until_s
     window_s = min(RATE_WINDOW_S, until_s - since_s)
@@ -96,7 +97,7 @@ def _too_low(
 
 
 def _rate_hz(moments: Sequence[float], window: Stretch, gap: Stretch) -> float:
-    """Return the rate of the moments in a window without the gap."""
+    """Return how many of `moments` fall into `window` per second, not counting `gap`."""
     without_s = min(gap.until_s, window.until_s) - max(gap.from_s, window.from_s)
     length_s = window.length_s - max(0.0, without_s)
     count = bisect_left(moments, window.until_s) - bisect_left(moments, window.from_s)

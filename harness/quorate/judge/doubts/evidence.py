@@ -54,13 +54,13 @@ def lab_failures(record: Record) -> Iterator[Doubt]:
 
 
 def unended(record: Record) -> Iterator[Doubt]:
-    """Yield if the record does not tell how the test ended."""
+    """Yield a doubt if `record` does not tell how the test ended."""
     if not record.ended_well and not record.of(Failure):
         yield unseen.end()
 
 
 def outages_before_fault(record: Record) -> Iterator[Doubt]:
-    """Yield each service that had outages before any fault, where no load is measured.
+    """Yield a doubt for each service with outages before any fault, if no load was measured.
 
     This machine or its network can be their cause as well as the cluster.
     """
@@ -95,7 +95,7 @@ def _doubts_about_store(record: Record, store: str) -> Iterator[Doubt]:
 
 
 def _too_little_at_first_fault(record: Record, store: str, fault_s: float) -> Iterator[Doubt]:
-    """Yield why too little was at stake in a store when the first fault came."""
+    """Yield a doubt if the writes to `store` before `fault_s` were too few, old or slow."""
     taken = acknowledgements(record, store, fault_s)
     patience = terms_of(record, store).patience
     least_hz, latest_s, slowest_s = (
@@ -122,7 +122,7 @@ def _idle_at_later_fault(record: Record, store: str, fault_s: float) -> Iterator
 
 
 def _is_out(record: Record, store: str, since_s: float, until_s: float) -> bool:
-    """Return whether a fault of a data node explains an outage: the store had not got over it."""
+    """Return whether `store` had not yet recovered from a data node's fault in the period."""
     ends_s = [
         outage.ended_s for outage in writes(record, store) if outage.length.total_seconds() > IDLE_S
     ]
@@ -169,7 +169,7 @@ def final_state(record: Record) -> Iterator[Doubt]:
 
 
 def restarts_unseen(record: Record) -> Iterator[Doubt]:
-    """Yield each service whose `restart_s` could excuse an outage, if no journal was offered."""
+    """Yield a doubt for each long outage that a restart may excuse, if there are no journals."""
     for finding in () if record.has_observers(JOURNALS.name) else missed(record):
         if is_within_restart(record, finding):
             period = finding.from_s, finding.until_s
@@ -177,7 +177,7 @@ def restarts_unseen(record: Record) -> Iterator[Doubt]:
 
 
 def state_unasked(record: Record) -> Iterator[Doubt]:
-    """Yield if a test that ended with its promise has no snapshot from after its last fault."""
+    """Yield a doubt if a test that awaited no recovery has no snapshot after its last fault."""
     for fault in () if record.of(Recovered) else record.faults[-1:]:
         if not any(view.at_s > fault.at_s for view in record.of(ClusterView)):
             yield unseen.view()

@@ -13,7 +13,10 @@ LATEST_S = 5.0
 
 
 def faults_unproved(record: Record) -> Iterator[Doubt]:
-    """Yield each missing proof: that a fault was injected, bit, still bit at the end, is gone."""
+    """Yield a doubt for each fault that is not proved to have worked and been removed.
+
+    The proofs are that it was injected, bit, still bit at the end, and is gone.
+    """
     if not record.faults and not any(f.blame == "cluster" for f in record.of(Failure)):
         yield disturbed.no_fault()
     for fault in record.faults:
@@ -52,7 +55,10 @@ def _ended_with_boot(record: Record, fault: FaultInjecting) -> bool:
 
 
 def late_faults(record: Record) -> Iterator[Doubt]:
-    """Yield each fault that came too late after its trigger: it tested another moment."""
+    """Yield a doubt for each fault that was injected too long after its trigger.
+
+    Such a fault has tested another moment.
+    """
     for event in record.of(Triggered):
         if event.late_s > LATEST_S:
             since = event.aimed_s, None
@@ -60,7 +66,7 @@ def late_faults(record: Record) -> Iterator[Doubt]:
 
 
 def suspensions(record: Record) -> Iterator[Doubt]:
-    """Yield each node that this machine suspended, for instance because its disk was full."""
+    """Yield a doubt for each suspension of a node that no fault caused, as by a full disk."""
     for node in record.opened.nodes:
         hits = [(f.at_s, record.lifted_s(f)) for f in record.faults if node in f.victims]
         for pause in suspended(record, node):

@@ -37,7 +37,7 @@ CLIENT_STALL_S = 0.5
 
 
 def lab_load(record: Record) -> Iterator[Doubt]:
-    """Yield each period of the test in which the lab got too little processor time."""
+    """Yield a doubt for each period of the test in which the lab got too little CPU time."""
     loads = [load for load in record.of(HostLoad) if load.at_s >= record.settled_s]
     yield from too_busy(loads, record.opened.token_s)
     yield from _stolen(record, loads)
@@ -46,7 +46,10 @@ def lab_load(record: Record) -> Iterator[Doubt]:
 
 
 def _client_stalled(record: Record) -> Iterator[Doubt]:
-    """Yield when no probe sent a request. One that was open then may time out, though answered."""
+    """Yield a doubt for each long period in which no probe sent a request.
+
+    A request that was open then may time out, though it was answered.
+    """
     if pings_s := [ping.at_s for ping in record.of(IcmpSample) if ping.at_s >= record.settled_s]:
         reads_s = (read.at_s for read in record.of(Read) if pings_s[0] < read.at_s < pings_s[-1])
         for from_s, until_s in pairwise(sorted([*pings_s, *reads_s])):
@@ -97,7 +100,7 @@ def _stolen(record: Record, loads: Sequence[HostLoad]) -> Iterator[Doubt]:
 def _busy(
     loads: Sequence[HostLoad], shares: Sequence[float], window_s: float, most: float
 ) -> list[tuple[Stretch, float]]:
-    """Return each period whose windows all have a higher share than `most`, with the highest one.
+    """Return each period in which the CPU `shares` stayed above `most`, with its peak share.
 
     A window is the shortest sequence of loads of that length.
     """
@@ -111,7 +114,7 @@ def _busy(
 def _windows(
     loads: Sequence[HostLoad], shares: Sequence[float], window_s: float
 ) -> Iterator[tuple[Stretch, float]]:
-    """Yield each window with the share that was taken in it."""
+    """Yield each window of `window_s` over `loads`, with the mean of its CPU `shares`."""
     for last in range(len(loads)):
         total_s = taken_s = 0.0
         for first in range(last, -1, -1):
@@ -145,7 +148,7 @@ def _stalled_nodes(loads: Sequence[HostLoad], most_s: float) -> Iterator[Doubt]:
 def _with_period(
     periods: list[tuple[Stretch, float]], when: Stretch, value: float
 ) -> list[tuple[Stretch, float]]:
-    """Return the periods with another one, joined to the last if they meet.
+    """Return `periods` with `when` and its `value` appended, or merged into the last period.
 
     The largest value counts.
     """
@@ -156,7 +159,7 @@ def _with_period(
 
 
 def _busiest(loads: Sequence[HostLoad], when: Stretch) -> str:
-    """Return the name of the process that took the most in that period, if it is known."""
+    """Return the name of the other process that took the most CPU time in `when`, or ""."""
     taken_s: dict[str, float] = defaultdict(float)
     for load in loads:
         if load.busiest and when.from_s < load.at_s <= when.until_s:
@@ -186,7 +189,7 @@ def corosync_not_scheduled(record: Record) -> Iterator[Doubt]:
 
 
 def _has_joined(record: Record, line: JournalLine) -> bool:
-    """Return whether the node was a member of a cluster already, with a token to lose.
+    """Return whether the node of `line` was a cluster member by then, with a token to lose.
 
     At the beginning of the test each node is a member. After Corosync has started, its node is a
     member from the first membership on. On an emulated node that boots, Corosync was observed to
@@ -198,6 +201,6 @@ def _has_joined(record: Record, line: JournalLine) -> bool:
 
 
 def _last_before(lines: Iterable[JournalLine], line: JournalLine) -> float | None:
-    """Return the time of the node's last of these lines before that line."""
+    """Return the time of the last of `lines` that precedes `line` on the same node, or None."""
     before = (other.at_s for other in lines if other.node == line.node and other.at_s < line.at_s)
     return max(before, default=None)

@@ -80,7 +80,10 @@ def _missed_write(record: Record, guest: str) -> Finding | None:
 
 
 def _has_written(record: Record, guest: str, period: Stretch) -> bool:
-    """Return whether a VM confirmed a write in a period. Without a store, whether it booted."""
+    """Return whether `guest` acknowledged a write in `period`, or else booted and answered.
+
+    The boot counts only for a guest without a store.
+    """
     writes = [write for write in record.of(Write) if guest_of(write.store) == guest]
     if not writes:
         starts_s = (process.started_s for process in processes(record, guest))

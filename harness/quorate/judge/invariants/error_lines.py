@@ -132,7 +132,7 @@ def _alarm_of(program: str, text: str, priority: int = ERROR) -> Alarm | None:
 
 
 def _trace(lines: Sequence[JournalLine], number: int) -> Iterator[str]:
-    """Yield the lines that explain a line of the kernel.
+    """Yield the kernel's later lines that explain `lines[number]`, such as a stack trace.
 
     A warning names only a place in the code; its trace names the caller. After an ambiguous line,
     the storage's next lines show whether a replica was taken down.

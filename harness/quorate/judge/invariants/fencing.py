@@ -105,7 +105,7 @@ def only_intended_nodes_lose_power(record: Record) -> Iterator[Finding]:
 
 
 def _was_off(record: Record, node: str, since_s: float, until_s: float) -> bool:
-    """Return whether the node lost power in that period or had none throughout."""
+    """Return whether `node` lost power from `since_s` to `until_s`, or had none throughout."""
     return any(
         loss.from_s <= until_s and (loss.from_s > since_s or loss.until_s >= until_s)
         for loss in losses_of_power(record, node)
@@ -113,7 +113,10 @@ def _was_off(record: Record, node: str, since_s: float, until_s: float) -> bool:
 
 
 def _powered_on(record: Record, node: str, since_s: float) -> Stretch:
-    """Return until when the node was seen to keep its power. Load can only delay its loss."""
+    """Return the period from `since_s` for which `node` was seen to keep its power.
+
+    Load can only delay its loss.
+    """
     ends_s = [loss.from_s for loss in losses_of_power(record, node)]
     ends_s += [state.at_s for state in record.of(PowerState) if state.node == node]
     return Stretch(since_s, min((end_s for end_s in ends_s if end_s >= since_s), default=since_s))
@@ -155,7 +158,7 @@ def _last_holders(record: Record, guest: str) -> set[Life]:
 def _takeovers(
     signs: Signs, holders: set[Life], spans: Sequence[Span]
 ) -> Iterator[tuple[Span, Span]]:
-    """Yield pairs of a takeover and the span on another node that it replaces.
+    """Yield each of `spans` that is a takeover, with the span on another node it replaces.
 
     A takeover begins after the other node was lost, or while that node still holds the guest.
     """
@@ -171,7 +174,7 @@ def _takeovers(
 
 
 def _not_over(signs: Signs, held: Span, takeover: Span, off_s: float) -> bool:
-    """Return whether the takeover came after the span but before the span's node rebooted.
+    """Return whether `takeover` began after `held` ended, and before that node rebooted.
 
     A node that has rebooted holds nothing any more.
     """
@@ -181,7 +184,7 @@ def _not_over(signs: Signs, held: Span, takeover: Span, off_s: float) -> bool:
 
 
 def _too_early(record: Record, guest: str, how: str, takeover: Span, held: Span) -> Finding | None:
-    """Return a finding if no confirmation allows the takeover."""
+    """Return a finding if `takeover` began before the node of `held` was confirmed as fenced."""
     later: list[float] = []
     for line, target in confirmations(record):
         if target != held.node or line.at_s <= lives(record)[held.life][0]:
@@ -212,7 +215,7 @@ def _unintended_power_loss(record: Record, node: str) -> Iterator[Finding]:
 
 
 def _unintended_boots(record: Record, node: str) -> Iterator[Finding]:
-    """Yield each reboot without a loss of power of its own before it."""
+    """Yield a finding for each reboot of `node` that no recorded loss of power accounts for."""
     losses = losses_of_power(record, node)
     for number, (at_s, _) in enumerate(lives_of(record, node)[1:], start=1):
         if sum(loss.from_s <= at_s for loss in losses) < number:
@@ -279,18 +282,19 @@ def _power_loss_without_reason(record: Record, node: str) -> Iterator[Finding]:
 
 
 def in_history(record: Record, node: str, *states: str) -> int:
-    """Return how many fencings in these states Pacemaker's history has gained in the test."""
+    """Return how many fencings of `node` in `states` Pacemaker's history gained in the test."""
     begin_s = min((fault.at_s for fault in record.faults), default=record.settled_s)
     before = [event for event in views(record) if event.at_s <= begin_s]
 
     def count_in(events: Sequence[ClusterView]) -> int:
+        """Count the node's fencings with one of the states in the views of `events`."""
         return sum(event.view.times_fenced(node, state) for event in events for state in states)
 
     return count_in(record.of(ClusterView)[-1:]) - count_in(before[:1])
 
 
 def _first_unintended(moments: Sequence[float], periods: Sequence[Stretch]) -> float | None:
-    """Return the first moment without a period of its own, or None if each has one."""
+    """Return the first of `moments` left over when each of `periods` covers one; or None."""
     free = [*periods]
     for at_s in moments:
         fitting = next((period for period in free if period.from_s <= at_s <= period.until_s), None)

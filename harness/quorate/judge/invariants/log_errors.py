@@ -64,7 +64,10 @@ def _rule_for_line(record: Record, line: ErrorLine) -> Rule[Finding, ...]:
 
 
 def retried_promotions(record: Record) -> Iterator[Finding]:
-    """Yield each timely retry as one finding, unless the test expects its lines."""
+    """Yield a finding for each promotion that was refused and then succeeded in time.
+
+    A retry whose lines the test expects is left out.
+    """
     lines = [line for line, why in _lines_with_reasons(record) if why == RETRIED]
     names = {disk.name: name for name, disk in record.topology.disks.items()}
     for retry in timely_retries(record):
@@ -84,7 +87,7 @@ def new_lines(record: Record) -> Iterator[Finding]:
 
 
 def known_lines(record: Record) -> dict[str, int]:
-    """Return the number of known lines by their reason."""
+    """Count the error lines that are expected, by the reason for which they are."""
     return dict(Counter(why for _, why in _lines_with_reasons(record) if why is not None))
 
 
@@ -95,7 +98,7 @@ def _lines_with_reasons(record: Record) -> list[tuple[ErrorLine, str | None]]:
 
 
 def _unknown(record: Record) -> list[list[ErrorLine]]:
-    """Return the lines without a reason, those with the same text together."""
+    """Return the error lines that nothing accounts for, grouped by their text."""
     alike: dict[tuple[str, str | None, str], list[ErrorLine]] = {}
     for line, why in _lines_with_reasons(record):
         if why is None:
@@ -105,7 +108,10 @@ def _unknown(record: Record) -> list[list[ErrorLine]]:
 
 
 def _reasons(record: Record, line: ErrorLine) -> Iterator[str]:
-    """Yield why the line is known: to every test, to this one or its faults, or from the boot."""
+    """Yield each reason why the error `line` is expected and does not fail the test.
+
+    It may be known to every test, to this one or its faults, or from the boot.
+    """
     yield from (expected.why for expected in EXPECTED if covers(expected, record, line))
     yield from (
         expected.why for expected in record.of(ExpectedError) if _declares(expected, record, line)
@@ -155,7 +161,7 @@ def _errors_of_first_boots(record: Record) -> set[str]:
 
 
 def covers(expected: Expected, record: Record, line: ErrorLine) -> bool:
-    """Return whether the line matches, at a time when it is expected."""
+    """Return whether `line` matches the pattern of `expected`, at a time when that applies."""
     if re.search(expected.pattern, line.full_text) is None:
         return False
     if expected.beside and not _logged_beside(record, line, expected.beside):

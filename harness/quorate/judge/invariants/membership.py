@@ -54,7 +54,7 @@ def only_with_cause(record: Record) -> Iterator[Finding]:
 
 
 def _departures_without_cause(record: Record) -> Iterator[Finding]:
-    """Yield each node that left, though it was not off, suspended or fenced, and no fault hit.
+    """Yield a finding for each node that left without a halt, a fencing or a fault as cause.
 
     A node that is alone misses all others. So its report counts only if no majority has one.
     """
@@ -66,7 +66,7 @@ def _departures_without_cause(record: Record) -> Iterator[Finding]:
 
 
 def _lost_quorum(record: Record) -> Iterator[Finding]:
-    """Yield each loss of quorum by a node that could neither leave nor miss its majority."""
+    """Yield a finding for each loss of quorum that no fault, halt or fencing accounts for."""
     for line, has_quorum in quorum_changes(record):
         if not has_quorum and _is_in_test(record, line):
             safe = [
@@ -100,7 +100,7 @@ def _must_have_quorum(record: Record, line: JournalLine, members: list[str]) -> 
 
 
 def _lost_token(record: Record) -> Iterator[Finding]:
-    """Yield each lost token while no member could leave, none joined, and no link was hit."""
+    """Yield a finding for each lost token while no node could leave or join, nor a link fail."""
     unsteady = [Stretch(line.at_s, line.at_s + JUST_BEFORE_S) for line in corosync_starts(record)]
     unsteady += [
         at_risk(record, fault)
@@ -148,7 +148,7 @@ def departures(record: Record) -> Iterator[Departure]:
 
 
 def _has_cause(record: Record, left: Departure) -> bool:
-    """Return whether the node could be missed.
+    """Return whether a halt, a fencing or a fault accounts for the departure `left`.
 
     A node that is told of its own fencing stops its Corosync, even if it has booted since.
     """
@@ -164,7 +164,7 @@ def _has_cause(record: Record, left: Departure) -> bool:
 
 
 def _can_cause(record: Record, fault: FaultInjecting, left: Departure) -> bool:
-    """Return whether the fault can be why the node left.
+    """Return whether `fault` can be the cause of the departure `left`.
 
     It is over for a node that has booted anew, and has joined after the lift.
     """
@@ -182,7 +182,7 @@ def _can_cause(record: Record, fault: FaultInjecting, left: Departure) -> bool:
 
 
 def _has_won(record: Record, fault: FaultInjecting, line: JournalLine) -> bool:
-    """Return whether the fault parted the only two members, and this one fenced the other."""
+    """Return whether `fault` split a two-node cluster, and the node of `line` fenced its peer."""
     since = Stretch(fault.at_s, line.at_s)
     fenced = {node for confirmed, node in confirmations(record) if since.has(confirmed.at_s)}
     nodes = {*record.opened.nodes}

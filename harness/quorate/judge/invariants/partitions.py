@@ -72,7 +72,10 @@ def _quorate_partitions(record: Record, life: Life) -> Iterator[Partition]:
 
 
 def _silenced_s(record: Record, node: str, since_s: float) -> float:
-    """Return when the node's Corosync may have ended, or stopped, without a line."""
+    """Return the first time from `since_s` at which Corosync on `node` may have ended unseen.
+
+    It may also have stopped then. In both cases it logs no line.
+    """
     halts = (*losses_of_power(record, node), *suspended(record, node))
     moments_s = [
         *(halt.from_s for halt in halts),

@@ -37,7 +37,7 @@ def in_fault(record: Record, line: ErrorLine) -> bool:
 
 
 def is_over(record: Record, line: ErrorLine, fault: str) -> bool:
-    """Return whether the line came more than 120 s after the lift of the fault with this name."""
+    """Return whether `line` came more than 120 s after the fault named `fault` was lifted."""
     lifts_s = (record.lifted_s(injected) for injected in record.faults if injected.fault == fault)
     earliest_s = line.at_s - line.uncertainty_s
     return any(at_s is not None and at_s + AFTER_LIFT_S < earliest_s for at_s in lifts_s)

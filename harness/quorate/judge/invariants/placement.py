@@ -51,7 +51,10 @@ def only_with_quorum(record: Record) -> Iterator[Finding]:
 
 
 def without_quorum(record: Record) -> Iterator[tuple[Finding, bool]]:
-    """Yield what would break I4 for a small guest, and whether it does so for this guest."""
+    """Yield a finding for each guest that ran without quorum, and whether that breaks I4.
+
+    Each finding would break I4 for a small guest.
+    """
     for guest in record.opened.guests:
         for process in processes(record, guest):
             for without in _without_quorum(record, process.life):
@@ -169,9 +172,10 @@ def _quorum_changes_of(record: Record, life: Life) -> list[tuple[float, bool]]:
 
 
 def _outvotes(record: Record, line: JournalLine, lost: Life) -> bool:
-    """Return whether a membership has the device's vote, while a lost node's Corosync is mute.
+    """Return whether the membership in `line` won the quorum device's vote against `lost`.
 
-    Only a node that has had quorum since the test began counts: Corosync logs only its changes.
+    The Corosync of the boot `lost` must be silent at that time. Only a node that has had quorum
+    since the test began counts: Corosync logs only its changes.
     """
     life, near = life_of(line), Stretch(line.at_s - VOTE_S, line.at_s + VOTE_S)
     breaks = [
@@ -214,7 +218,10 @@ def _breach(
 
 
 def _awake_s(record: Record, process: GuestProcess, without: Stretch) -> float:
-    """Return for how long the process ran in that period. A suspended node runs nothing."""
+    """Return how many seconds `process` ran in the period `without` quorum.
+
+    A suspended node runs nothing.
+    """
     pieces = [piece for span in process.spans for piece in awake(record, span)]
     return sum(
         max(0.0, min(piece.last_s, without.until_s) - max(piece.first_s, without.from_s))
@@ -223,7 +230,7 @@ def _awake_s(record: Record, process: GuestProcess, without: Stretch) -> float:
 
 
 def _consecutive(record: Record) -> Iterator[tuple[NodeSample, NodeSample]]:
-    """Yield each two consecutive samples of one boot that are within the agent's limit."""
+    """Yield each pair of consecutive samples of one boot that have no long gap between them."""
     watching = record.opened.observers.get(AGENT)
     limit_s = watching.longest_hole_s if watching else 0.0
     for samples in samples_by_boot(record).values():

@@ -138,7 +138,7 @@ def _gentle_fault(record: Record, process: GuestProcess) -> str | None:
 def _disturbances(
     record: Record, guest: str, process: GuestProcess, boots: Sequence[tuple[float, str]]
 ) -> Iterator[tuple[float, Rule[Finding, ...]]]:
-    """Yield when a process rebooted in place or stopped, as far as that is known, and which.
+    """Yield the time and the rule of each known stop, or reboot in place, of `process`.
 
     The previous boot id must be of the same process: a guest that was moved or restarted answers
     with another boot id too.
@@ -163,7 +163,10 @@ def _is_excused(
     moment_s: float,
     can_harm: Callable[[FaultInjecting], bool],
 ) -> bool:
-    """Return whether a fault that `can_harm` hit the process's node, or that lost quorum."""
+    """Return whether a harmful fault or a lost quorum hit the node of `process` by `moment_s`.
+
+    `can_harm` says which faults count.
+    """
     hit = any(
         can_harm(fault)
         and process.node in _nodes_hit(record, fault)
@@ -184,7 +187,7 @@ def _nodes_hit(record: Record, fault: FaultInjecting) -> tuple[str, ...]:
 
 
 def _lifted_by(record: Record, fault: FaultInjecting, moment_s: float) -> bool:
-    """Return whether the fault was lifted by that moment."""
+    """Return whether `fault` had been lifted by `moment_s`."""
     lifted_s = record.lifted_s(fault)
     return lifted_s is not None and lifted_s <= moment_s
 

@@ -138,7 +138,10 @@ def _unguarded_periods(record: Record, guest: str, life: Life) -> Iterator[Stret
 def _on_two_nodes(
     rule: Callable[..., Finding], guest: str, spans: Sequence[Span]
 ) -> Iterator[Finding]:
-    """Yield each pair of nodes with overlapping spans: since when, and for how long in total."""
+    """Yield a finding of `rule` for each pair of nodes on which `spans` of `guest` overlap.
+
+    It says since when, and for how long in total.
+    """
     both: dict[tuple[str, ...], list[Stretch]] = {}
     for first, second in combinations(spans, 2):
         since_s = surely_overlap(first, second, first.uncertainty_s + second.uncertainty_s)
@@ -157,9 +160,10 @@ def _twice_by_survey(
     spans: Sequence[Span],
     holds: Callable[[NodeSurvey], bool],
 ) -> Iterator[Finding]:
-    """Yield the first survey that shows on a node what another node has had for `SURVEY_S`.
+    """Yield a finding if a survey `holds` on one node during one of `spans` on another node.
 
-    A survey also reaches a node whose agent does not run yet.
+    Only the first such survey counts, and the span must have lasted for `SURVEY_S`. A survey also
+    reaches a node whose agent does not run yet.
     """
     for survey in record.of(NodeSurvey):
         for span in spans if holds(survey) else ():

@@ -40,7 +40,7 @@ def keeps_floor(seen_kib: float, floor_kib: int) -> bool:
 
 
 def spared_s(record: Record, guest: str) -> float:
-    """Return how much longer a guest's last resync would have taken, had the test let it."""
+    """Return the seconds that the test saved by speeding up the last resync of `guest`."""
     if not (slow_resync := _resync(record, guest)):
         return 0.0
     resync, floor_kib = slow_resync
@@ -73,7 +73,7 @@ def stayed_slow(record: Record, guest: str) -> bool:
 
 
 def _raises(record: Record, guest: str, resync: Resync) -> list[ResyncSpedUp]:
-    """Return when the test raised the rate of that `resync` of `guest`."""
+    """Return the events in which the test raised the rate of the `resync` of `guest`."""
     volume = record.topology.guests[guest].volume
     return [
         raised

@@ -17,13 +17,13 @@ NEVER = Stretch(inf, inf)
 
 
 def effects(record: Record, fault: FaultInjecting) -> Stretch:
-    """Return the period in which effects of the fault may begin."""
+    """Return the period in which effects of `fault` may begin."""
     lifted_s = record.lifted_s(fault)
     return Stretch(fault.at_s, inf if lifted_s is None else lifted_s + LASTING_S)
 
 
 def active(record: Record, moment_s: float) -> list[FaultInjecting]:
-    """Return the faults whose effects may begin at that moment."""
+    """Return the faults whose effects may begin at `moment_s`."""
     return [fault for fault in record.faults if effects(record, fault).has(moment_s)]
 
 
@@ -64,7 +64,7 @@ def intended_power_losses(
 
 
 def _is_lost_last(record: Record, fault: FaultInjecting, node: str) -> bool:
-    """Return whether a fault lets either side be fenced, and the node was lost after all others."""
+    """Return whether both sides of the split `fault` lost their power, and `node` was last."""
     lost, sides = _lost(record, fault), {*fault.may_be_fenced}
     is_split = len(sides) > 1 and not sides <= {*fault.victims}
     return is_split and {*lost} == sides and lost[-1] == node
@@ -111,10 +111,10 @@ def fenced_instead(record: Record, fault: FaultInjecting) -> tuple[str, ...]:
 
 
 def can_disturb(record: Record, fault: FaultInjecting, guest: str) -> bool:
-    """Return whether the fault can disturb that guest, if it runs on a victim."""
+    """Return whether `fault` can disturb `guest`, if that runs on one of its victims."""
     return fault.disturbs_guests and effects_of(record, fault).guest in (None, guest)
 
 
 def can_stop(record: Record, fault: FaultInjecting, guest: str) -> bool:
-    """Return whether the fault can end that guest's process, if it runs on a victim."""
+    """Return whether `fault` can end the process of `guest`, if that runs on a victim."""
     return can_disturb(record, fault, guest) and effects_of(record, fault).stops_guests

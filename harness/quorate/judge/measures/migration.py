@@ -12,13 +12,13 @@ INCOMING, PAUSED, ARRIVED = "Started Migrated", "Suspended Migrated", "Resumed M
 
 
 def old_host(record: Record, guest: str, moment_s: float) -> str | None:
-    """Return the node that stands for another host, if the guest was being migrated then."""
+    """Return the node that plays the old host, if `guest` was being migrated at `moment_s`."""
     steps = [e for e in record.of(MigrationStep) if e.guest == guest and e.at_s <= moment_s]
     return steps[-1].old_host if steps else None
 
 
 def executing(record: Record, guest: str, life: Life, process: Stretch) -> Stretch:
-    """Return the part of a QEMU process's time in which it may have run the guest.
+    """Return the part of the QEMU `process`'s lifetime in which it may have executed `guest`.
 
     A live migration has two processes. The new one waits until libvirt resumes it. The old one is
     paused before that, and stays so unless the migration fails. The part of a process that is
@@ -40,7 +40,7 @@ def executing(record: Record, guest: str, life: Life, process: Stretch) -> Stret
 
 
 def arrived_by_migration(record: Record, guest: str, moment_s: float | None) -> bool:
-    """Return whether a live migration resumed the guest at exactly that moment."""
+    """Return whether a live migration resumed `guest` at exactly `moment_s`."""
     wanted = guest, ARRIVED, moment_s
     return any(
         (change.guest, change.detail, change.at_s) == wanted for change in record.of(DomainChange)
@@ -48,7 +48,7 @@ def arrived_by_migration(record: Record, guest: str, moment_s: float | None) -> 
 
 
 def in_force(record: Record, objective: OutageObjective) -> Stretch:
-    """Return the period whose outages count for an objective, by the moment of their end."""
+    """Return the period in which an outage must end to count against `objective`."""
     if not objective.from_now:
         return Stretch(-inf, inf)
     subject = objective.guest, objective.service

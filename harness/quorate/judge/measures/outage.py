@@ -138,14 +138,17 @@ def reboots(record: Record, guest: str) -> list[tuple[float, str]]:
 def outage_of_fault(
     outages: Iterable[Outage], fault_s: float, next_fault_s: float | None = None
 ) -> Outage | None:
-    """Return a fault's outage: the first that ends after it, if it begins before the next fault."""
+    """Return the first of `outages` that ends after `fault_s`, or None.
+
+    It is None too if that outage does not begin before `next_fault_s`.
+    """
     first = next((outage for outage in outages if outage.ended_s > fault_s), None)
     late = first is not None and next_fault_s is not None and first.began_s >= next_fault_s
     return None if late else first
 
 
 def outages_of(samples: Iterable[Sample], *, slowest: timedelta = timedelta.max) -> list[Outage]:
-    """Return all outages in order. A request that took longer than `slowest` is an outage as well.
+    """Return the outages in `samples` in order. A request slower than `slowest` is one too.
 
     Answers may arrive out of order. A slow answer to an early request counts at the moment at which
     it arrived, because the service did answer then.
@@ -198,7 +201,7 @@ def _join_close_spans(
 def _resolution(
     ordered: Sequence[Sample], sent: Sequence[float], began_s: float, ended_s: float
 ) -> timedelta:
-    """Return the resolution of an outage.
+    """Return how precisely the client's requests locate the outage `began_s` to `ended_s`.
 
     For a client with a fixed rate it is the usual time between two requests. A writer waits for the
     end of each write, so for it the longer pause at either end of the outage counts.

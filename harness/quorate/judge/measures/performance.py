@@ -135,6 +135,7 @@ def _load_over(seen: Sequence[NodeLoad]) -> Load:
     first, last = seen[0], seen[-1]
 
     def share(before_s: float, after_s: float) -> float:
+        """Return the growth from `before_s` to `after_s` as a share of the elapsed time."""
         return round(min(1.0, (after_s - before_s) / (last.at_s - first.at_s)), 3)
 
     return Load(

@@ -35,7 +35,7 @@ class Phase:
 
     @property
     def length(self) -> timedelta:
-        """Time between the two observations."""
+        """The time from the observed beginning of the phase to its observed end."""
         return timedelta(seconds=self.end.seen_s - self.begin.seen_s)
 
     @property
@@ -53,7 +53,7 @@ class Phase:
 
 
 def phases(record: Record, guest: str, outages: Sequence[Outage]) -> list[Phase]:
-    """Return the phases of the first fault's outage of a guest's service, in order.
+    """Return the failover phases of the first fault's outage among the `outages` of `guest`.
 
     Of several faults of the same node before the outage, the last one counts. The list is empty
     unless the fault hit exactly one node. A guest on another node has phases only if the outage of
@@ -110,7 +110,7 @@ def exclusions(record: Record, node: str) -> Iterator[JournalLine]:
 def _is_superseded(
     outages: Iterable[Outage], fault: FaultInjecting, following: FaultInjecting
 ) -> bool:
-    """Return whether the next fault came before any outage, and this one was only its setting."""
+    """Return whether `fault` only prepared `following`, which came before any of `outages`."""
     outage = outage_of_fault(outages, fault.at_s)
     late_s = outage.began_s + outage.resolution.total_seconds() if outage else following.at_s
     is_setting = fault.victims == following.victims or _is_harmless(fault)
@@ -157,7 +157,7 @@ def _moment_of_fencing(record: Record, fault: FaultInjecting) -> Iterator[Moment
 def _first_report(
     record: Record, what: str, lines: Iterable[JournalLine], fault: FaultInjecting
 ) -> Iterator[Moment]:
-    """Yield the first of these lines that another node logged after the fault."""
+    """Yield the moment `what` from the first of `lines` that a survivor logged after `fault`."""
     for line in lines:
         if line.at_s >= fault.at_s and line.node not in fault.victims:
             off_s = clock_uncertainty_s(record, life_of(line), "journals")
@@ -176,7 +176,10 @@ def _moment_of_promotion(record: Record, guest: str, fault: FaultInjecting) -> I
 
 
 def _reported_by_storage(record: Record, guest: str, span: Span) -> bool:
-    """Return whether the storage reported the change. A state that an agent found is no change."""
+    """Return whether the storage reported the promotion of `guest` with which `span` begins.
+
+    A state that an agent found is no change.
+    """
     return any(
         (life_of(event), event.guest, event.at_s) == (span.life, guest, span.first_s)
         and storage_of(record.topology).writers(event).get(OWN)
@@ -186,7 +189,7 @@ def _reported_by_storage(record: Record, guest: str, span: Span) -> bool:
 
 
 def _elsewhere(spans: Iterable[Span], fault: FaultInjecting) -> Iterator[Span]:
-    """Yield the first span that began after the fault on a node that was not hit."""
+    """Yield the first of `spans` that began after `fault` on a node that was not its victim."""
     candidates = (
         span for span in spans if span.first_s >= fault.at_s and span.node not in fault.victims
     )
@@ -196,7 +199,7 @@ def _elsewhere(spans: Iterable[Span], fault: FaultInjecting) -> Iterator[Span]:
 
 
 def _host(record: Record, guest: str, moment_s: float) -> str | None:
-    """Return the node on which the guest ran at that moment or was last observed before."""
+    """Return the node on which `guest` ran at `moment_s`, or was last seen before that."""
     before = [span for span in running(record, guest) if span.first_s <= moment_s]
     last = max(before, key=lambda span: span.last_s, default=None)
     return last.node if last else None

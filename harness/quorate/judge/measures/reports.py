@@ -30,7 +30,7 @@ def logged(record: Record, resource: str, action: str) -> Iterator[Report]:
 
 
 def begun(record: Record, resource: str) -> Iterator[Report]:
-    """Yield each start that a node has begun in the test, unless it then logs a failure."""
+    """Yield a report for each start of `resource` begun in the test, unless it then failed."""
     failed = [line for line, *outcome in results(record) if outcome == [resource, "start", False]]
     for line, name in starts(record):
         fails = any(end.node == line.node and end.at_s >= line.at_s for end in failed)
@@ -39,7 +39,7 @@ def begun(record: Record, resource: str) -> Iterator[Report]:
 
 
 def viewed(record: Record, resource: str, action: Action) -> Iterator[Report]:
-    """Yield each node on which a view shows what the action brings about."""
+    """Yield a report for each view and node with `resource` in the role that `action` gives."""
     for event in views(record):
         yield from (Report(event.at_s, node) for node in holders(event.view, resource, action))
 

@@ -16,25 +16,28 @@ from quorate.record.timeline import Record
 
 
 def seen_restart_s(record: Record, guest: str, outage: Stretch) -> float:
-    """Return the seconds of an outage in which the VM stopped or booted, up to its `restart_s`."""
+    """Return the seconds of `outage` in which `guest` stopped or booted, up to `restart_s`."""
     most_s = slower_s(record, guest)
     return most_s and min(most_s, outage.covered_s(restarts(record, guest, outage)))
 
 
 def seen_stop_s(record: Record, guest: str, process: GuestProcess, period: Stretch) -> float:
-    """Return the seconds of a period in which a process stopped, up to the VM's `restart_s`."""
+    """Return the seconds of `period` in which `process` was stopping, up to `restart_s`."""
     most_s = slower_s(record, guest)
     return most_s and min(most_s, period.covered_s(_stops(record, guest, process)))
 
 
 def slower_s(record: Record, guest: str) -> float:
-    """Return the `restart_s` of the user's own VM, and 0 for any other name."""
+    """Return the extra seconds that the user's own VM `guest` gets for a restart; else 0."""
     guests = record.topology.guests
     return guests[guest].slower_s if guest in guests else 0
 
 
 def restarts(record: Record, guest: str, outage: Stretch) -> Iterator[Stretch]:
-    """Yield each stop of the VM, and each boot that began in the outage and so ends with it."""
+    """Yield the period of each stop of `guest`, and of each boot that began in `outage`.
+
+    Such a boot ends with the outage.
+    """
     if not record.topology.guests[guest].image:
         yield from _operations_of(record, guest)
     for process in processes(record, guest):
@@ -62,7 +65,7 @@ def _operations_of(record: Record, guest: str) -> Iterator[Stretch]:
 
 
 def _stops(record: Record, guest: str, process: GuestProcess) -> Iterator[Stretch]:
-    """Yield the time from each request of a stop until its result, or the end of the process."""
+    """Yield the period of each stop of `process`, from its request to its result or the end."""
     resource, last_s = record.topology.guests[guest].resource, process.spans[-1].last_s
     ends = [
         line

@@ -66,7 +66,7 @@ def needed_cpu_share(record: Record, begin_s: float, end_s: float) -> float:
 
 
 def _usual(took_ms: Sequence[float]) -> float:
-    """Return the time that a quarter of the calculations did not exceed.
+    """Return the lower quartile of the calculation times `took_ms`.
 
     The others may have been interrupted for another node, or be the first ones after a boot. In
     failovers of 25, 48 and 100 s, it was about 1.0, 1.5 and 2.9 ms.
@@ -75,7 +75,7 @@ def _usual(took_ms: Sequence[float]) -> float:
 
 
 def allowance(record: Record, *period_s: float) -> float:
-    """Return the factor by which slowness can explain missed limits for times, up to `MOST`.
+    """Return the factor by which a slow machine can have stretched times, at most `MOST`.
 
     An emulated cluster does the same work in more time on a slower machine.
     """

@@ -40,7 +40,7 @@ def agents_see(record: Record, guest: str) -> bool:
 
 
 def surveyed(record: Record, holds: Callable[[NodeSurvey], bool]) -> list[Streak]:
-    """Return where and when the nodes' own answers show a fact."""
+    """Return the streaks of consecutive surveys of a node for which `holds` is true."""
     surveys = (survey for survey in record.of(NodeSurvey) if survey.status.boot)
     return _streaks(
         (survey.at_s, Life(survey.node, survey.status.boot), holds(survey)) for survey in surveys

@@ -44,7 +44,7 @@ class Span:
 
     @property
     def node(self) -> str:
-        """Name of the node."""
+        """The name of the node on which this span was observed."""
         return self.life.node
 
 
@@ -62,7 +62,7 @@ class GuestProcess:
 
     @property
     def node(self) -> str:
-        """Name of the node."""
+        """The name of the node on which this process ran."""
         return self.life.node
 
     def alive_at(self, moment_s: float) -> bool:
@@ -80,7 +80,7 @@ class Signal(NamedTuple):
 
 @once
 def running(record: Record, guest: str) -> list[Span]:
-    """Return the spans of each process of the guest, in which it may have run the guest."""
+    """Return the spans in which a process of `guest` may have been executing, oldest first."""
     if signs := _signs_of(record, guest):
         return _with_signs(record, guest, signs)
     spans = (
@@ -181,7 +181,7 @@ def processes(record: Record, guest: str) -> list[GuestProcess]:
 
 @once
 def primary(record: Record, guest: str) -> list[Span]:
-    """Return the spans in which a replica was primary: its node could write to it.
+    """Return the spans in which a replica of `guest` was primary, so its node could write.
 
     Both the storage's own reports and the agent's samples tell it.
     """
@@ -247,7 +247,7 @@ def _executing(record: Record, guest: str, spans: Sequence[Span]) -> Iterator[Sp
 def _spans(
     record: Record, life: Life, signals: Sequence[Signal], *, what: str = ""
 ) -> Iterator[Span]:
-    """Yield the spans of one boot in which the fact holds, from its signals in order of time."""
+    """Yield the spans of the boot `life` in which its time-ordered `signals` hold."""
     off = clock_uncertainty_s(record, life)
     end_s = power_loss_s(record, life.node, signals[0].at_s)
     signals = [signal for signal in signals if end_s is None or signal.at_s <= end_s]
@@ -272,7 +272,10 @@ def _spans(
 
 
 def _silence_s(record: Record, life: Life, since_s: float, until_s: float) -> float:
-    """Return for how long an agent was silent before a power loss, or before a suspension."""
+    """Return the seconds from `since_s` to `until_s`, or to an earlier suspension of `life`.
+
+    That is for how long its agent was silent before a power loss.
+    """
     halts = (
         change.at_s
         for change in record.of(PowerChange)
@@ -296,7 +299,10 @@ def _ended_s(record: Record, guest: str, last: Span) -> float | None:
 def _ended_unseen(
     record: Record, process: GuestProcess, others: Sequence[GuestProcess]
 ) -> GuestProcess:
-    """End a process whose end nobody saw: its guest started elsewhere, or its node was off."""
+    """Return `process` with an inferred end, if nobody saw it end.
+
+    It has ended when its guest started elsewhere, or when its node was off.
+    """
     if process.ended_s is not None:
         return process
     last_s = process.spans[-1].last_s

@@ -37,7 +37,7 @@ def beginning_and_end(record: Record) -> tuple[Nodes, Nodes]:
 
 
 def lasting(seen: Iterable[Seen]) -> Iterator[Finding]:
-    """Yield what was wrong at the last moment, with the period in which it began.
+    """Yield the findings of the last moment in `seen`, each with the period in which it began.
 
     A disturbance explains only what began with it.
     """

@@ -54,7 +54,7 @@ class Losses(BaseModel):
 
 @once
 def losses(record: Record, store: str) -> Losses:
-    """Compare the acknowledged writes with the content of the store at the end.
+    """Return the acknowledged writes that `store` has lost or damaged by the end of the test.
 
     A store that is not among `stores_read` yields no losses. Order and duplicates count as its
     terms say: mail may arrive twice, and in any order.
@@ -100,7 +100,7 @@ def stores_of(record: Record, guest: str) -> list[str]:
 
 
 def rate_hz(record: Record, store: str, moment_s: float) -> float:
-    """Return how many writes a second were acknowledged just before that moment."""
+    """Return how many writes a second `store` acknowledged just before `moment_s`."""
     since_s = moment_s - BEFORE_S
     recent = [taken for taken in acknowledgements(record, store, moment_s) if taken[0] >= since_s]
     return len(recent) / BEFORE_S
@@ -125,13 +125,13 @@ def skipped_writes(record: Record, store: str) -> list[int]:
 
 
 def acknowledged_after(record: Record, store: str, moment_s: float) -> bool:
-    """Return whether the store acknowledged a write after that moment."""
+    """Return whether `store` acknowledged a write after `moment_s`."""
     acknowledged = (write.acknowledged_s for write in writes_to(record, store))
     return any(at_s is not None and at_s > moment_s for at_s in acknowledged)
 
 
 def acknowledgements(record: Record, store: str, until_s: float) -> list[tuple[float, float]]:
-    """Return when each write was acknowledged, and how many seconds that took."""
+    """Return the time and the duration of each write that `store` acknowledged by `until_s`."""
     return [
         (write.acknowledged_s, write.acknowledged_s - write.at_s)
         for write in writes_to(record, store)
@@ -183,7 +183,7 @@ def _guests_before(record: Record, cut: PowerChange) -> frozenset[str]:
 
 
 def _without_unfinished(entries: Sequence[str], unanswered: set[str]) -> Iterator[str]:
-    """Yield what a store holds, without the writes that a power cut left unfinished.
+    """Yield a store's `entries` without the `unanswered` writes that a power cut left torn.
 
     A file system may store the new size of a file before its data. An entry that was never
     acknowledged then ends in zeros. In a file of lines they also cover the line's end, and the next
@@ -254,7 +254,7 @@ def _number(run: str, store: str, text: str) -> int | None:
 
 
 def _stale(preserved: Iterable[Write], before: int) -> Iterator[int]:
-    """Yield writes acknowledged by a store that held fewer entries than it should.
+    """Yield the numbers of the `preserved` writes at which the store held too few entries.
 
     One writer sends the entries one after the other, so the store holds at least those before.
     """
