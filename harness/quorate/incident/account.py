@@ -36,12 +36,12 @@ class Account:
 
     @property
     def is_whole(self) -> bool:
-        """Whether all that seems to be a log was read."""
+        """Whether every file that seems to be a log was read, with few lines lost."""
         is_lost = (count > LOST_SHARE * self.lines[name] for name, (count, _) in self.lost.items())
         return not (self.unread or any(file.is_log for file in self.others) or any(is_lost))
 
     def short(self, place: Place) -> Place:
-        """Return a place without the folder."""
+        """Return `place` without the folder that all files share."""
         return place._replace(file=place.file.removeprefix(self.folder))
 
 

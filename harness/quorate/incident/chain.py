@@ -129,7 +129,7 @@ def configured(text: str, place: Place, fix: Fix = "", *, intended: bool = False
 
 
 def not_found(fetch: str, *, from_resource: bool = False) -> Chain:
-    """Return the end of a chain whose evidence is missing."""
+    """Return a chain without a cause, which names the evidence to `fetch`."""
     return Chain(fetch=fetch, fetches_from_resource=from_resource)
 
 

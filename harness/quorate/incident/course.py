@@ -77,6 +77,7 @@ def _drbd_steps(evidence: Evidence, from_s: float, until_s: float) -> Iterator[S
     """Yield the calls of DRBD's fence-peer handler, and its resyncs."""
 
     def step(what: str, begin: Fact, end: Fact | None, *, is_good: bool) -> Step:
+        """Return the step `what` from `begin` to `end`. Without an end, its result is unknown."""
         result: Result = "unknown" if not end else "ok" if is_good else "failed"
         period = begin.at_s, (end or begin).at_s
         return Step(what, begin.resource, begin.node, *period, result, (end or begin).line.place)
@@ -106,7 +107,10 @@ def _end_of_step(evidence: Evidence, begun: Fact, until_s: float) -> tuple[Fact,
 
 
 def outcomes(evidence: Evidence, from_s: float, until_s: float) -> list[Outcome]:
-    """Return the resources that were disturbed. Of a clone, only the promoted role counts."""
+    """Return what became of each resource that was disturbed in the period.
+
+    Of a clone, only the promoted role counts.
+    """
     firsts: dict[str, Fact] = {}
     for fact in sorted(_disturbances(evidence, from_s, until_s), key=lambda fact: fact.at_s):
         first = firsts.setdefault(fact.resource, fact)
@@ -195,7 +199,7 @@ def _outcome_of(evidence: Evidence, first: Fact, until_s: float) -> Outcome:
 
 
 def is_dropped(evidence: Evidence, plan: Fact, until_s: float) -> bool:
-    """Return whether the next transition has given up the start of a service that is stopped.
+    """Return whether the next transition gave up the start in `plan`, leaving it stopped.
 
     The scheduler logs nothing about that. Only the target's own log shows that no start came.
     """

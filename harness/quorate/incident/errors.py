@@ -27,7 +27,7 @@ DETECTOR = re.compile(
 
 
 def unexplained_errors(evidence: Evidence, from_s: float, until_s: float) -> Iterator[Chain]:
-    """Yield the chains of the most telling error that nothing made good, and of other agents'."""
+    """Yield a chain for the most telling unresolved error, and for those of other agents."""
     period = from_s, until_s
     if stated := evidence.first(Kind.NO_DEVICE, *period):
         cause = words.quote_as_cause(evidence, stated.line, "Add a fence device for each node.")
@@ -130,6 +130,7 @@ def _chain_of_error(evidence: Evidence, line: Line) -> Chain:
 
 
 def _is_of_disk(line: Line) -> bool:
+    """Return whether `line` is a message of DRBD about a disk."""
     return bool(PREFIX.match(line.text) and OF_DISK.search(line.text))
 
 

@@ -42,11 +42,11 @@ class Evidence:
             self._facts_and_errors[fact.kind].append(fact)
 
     def lines(self, node: str, from_s: float = -inf, until_s: float = inf) -> Sequence[Line]:
-        """Return what a node logged."""
+        """Return the lines that `node` logged from `from_s` to `until_s`."""
         return _between(self._lines.get(node, []), from_s, until_s)
 
     def facts_between(self, from_s: float, until_s: float) -> list[Fact]:
-        """Return the facts of all kinds."""
+        """Return the facts of all kinds from `from_s` to `until_s`."""
         return _between(self.facts, from_s, until_s)
 
     def programs(self, node: str) -> set[str]:
@@ -54,13 +54,13 @@ class Evidence:
         return self._programs.get(node, set())
 
     def has(self, programs: str | tuple[str, ...], *nodes: str) -> bool:
-        """Return whether one of some nodes has a line of a program whose name begins so."""
+        """Return whether one of `nodes` has a line of a program that begins with `programs`."""
         return any(name.startswith(programs) for node in nodes for name in self.programs(node))
 
     def all(
         self, kind: Kind, from_s: float = -inf, until_s: float = inf, **same: str
     ) -> list[Fact]:
-        """Return the facts of a kind whose fields have some values."""
+        """Return the facts of `kind` in a period whose fields have the values in `same`."""
         if (index := self._indexes.get((kind, *same))) is None:
             index = self._indexes[kind, *same] = {}
             for fact in self._facts_and_errors[kind]:
@@ -72,20 +72,20 @@ class Evidence:
         return next(iter(self.all(kind, from_s, until_s, **same)), None)
 
     def before(self, kind: Kind, at_s: float, within_s: float = inf, **same: str) -> Fact | None:
-        """Return the last fact up to a moment, or else the first one within the slack after it."""
+        """Return the last fact of `kind` up to `at_s`, or else the first one just after it."""
         earlier = self.all(kind, at_s - within_s, at_s, **same)
         return earlier[-1] if earlier else self.first(kind, at_s, at_s + SLACK_S, **same)
 
     def input_of(self, transition: Fact | None) -> Site | None:
-        """Return the cluster as the scheduler saw it."""
+        """Return the cluster as the scheduler saw it for `transition`, or None if not saved."""
         return transition and self.inputs.named(transition.detail, transition.node)
 
     def site_at(self, at_s: float) -> Site | None:
-        """Return the scheduler's last input up to a moment, or else the present configuration."""
+        """Return the scheduler's last input up to `at_s`, or else the present configuration."""
         return self.input_of(self.before(Kind.TRANSITION, at_s)) or self.inputs.present
 
     def is_fence_device(self, fact: Fact) -> bool:
-        """Return whether a fact is about one. Without a CIB, its name has to tell."""
+        """Return whether the resource of `fact` is a fence device, by the CIB or its name."""
         site = self.site_at(fact.at_s)
         if site and fact.resource in site.cib.resources:
             return site.cib.resources[fact.resource].is_fence_device

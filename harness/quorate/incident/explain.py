@@ -65,7 +65,7 @@ def explain(
     until_s: float = inf,
     progress: Callable[[str], None] = lambda _: None,
 ) -> Explanation:
-    """Read logs, folders and archives.
+    """Return the incidents and their causes from the logs, folders and archives in `paths`.
 
     Raises:
         InputError: a path is missing or too large, or none has a log.
@@ -182,7 +182,10 @@ def _add_quotes(
 def _add_outstanding_lines(
     explanation: Explanation, periods: Periods, inputs: Inputs, asked: tuple[float, float]
 ) -> None:
-    """Add what stands out in the whole logs. A lesser incident may not be what the reader seeks."""
+    """Add the notable and rare lines of the whole logs to `explanation`.
+
+    A lesser incident may not be what the reader seeks.
+    """
     lines, usual = periods.whole_logs(*asked)
     best, notable = outstanding_lines(lines, usual, asked[1])
     explanation.aside = [] if explanation.incidents else notable[:MOST_ASIDE]
@@ -194,6 +197,7 @@ def _add_outstanding_lines(
     }
 
     def is_apart_from_incidents(line: Line) -> bool:
+        """Return whether `line` is not close to the beginning or the end of any incident."""
         return all(abs(line.at_s - at_s) > SLACK_S for at_s in borders_s)
 
     chosen = [] if explanation.incidents else rare[:MOST]

@@ -36,11 +36,14 @@ class Inputs:
 
     @cached_property
     def present(self) -> Site | None:
-        """The configuration when the files were fetched."""
+        """The cluster's configuration at the time when the files were fetched, or None."""
         return Site(self._configuration) if self._configuration.sources else None
 
     def named(self, name: str, node: str) -> Site | None:
-        """Return an input, such as pe-warn-3. Each node counts its own."""
+        """Return the scheduler's input `name`, such as pe-warn-3, that `node` saved as DC.
+
+        Each node counts its own.
+        """
         for file in self._saved.get(name, {}).items():
             site = self._site(*file)
             nodes = site.cib.nodes.items()
@@ -62,7 +65,7 @@ class Inputs:
         return Site(Files(name, [Source(name, "cib", text)]))
 
     def schedule(self, cib: bytes) -> bytes:
-        """Return the transition graph for a CIB, or nothing."""
+        """Return the transition graph that the scheduler computes for `cib`; empty if it fails."""
         try:
             return tools.schedule(cib)[1]
         except tools.Failed as error:
@@ -70,7 +73,7 @@ class Inputs:
             return self._remote(cib) if self._remote else b""
 
     def hide(self, text: str, then: Site | None = None) -> str:
-        """Return a logged text without secrets: those of today, and those of its time."""
+        """Return the logged `text` without the secrets of today's configuration or of `then`."""
         return outgoing.log(self.hide_known(text, then))
 
     def hide_known(self, text: str, then: Site | None = None) -> str:

@@ -71,16 +71,18 @@ class Line(NamedTuple):
 
 @lru_cache(maxsize=2**14)
 def _has_word_of_trouble(text: str) -> bool:
+    """Return whether `text` has a word that reports trouble. The result is cached."""
     return bool(TROUBLE.search(text.lower()))
 
 
 @lru_cache(maxsize=2**14)
 def _first_words(text: str) -> str:
+    """Return the first 24 words of `text`. The result is cached."""
     return " ".join(WORD.findall(text)[:24])
 
 
 def message(program: str, text: str, level: int = NOTICE) -> tuple[int, str]:
-    """Return the level and the text of a message, the same for syslog and pacemaker.log."""
+    """Return the level and the bare text of a logged `text`, alike for syslog and pacemaker.log."""
     text = text.replace("#011", " ").replace("\t", " ").strip()
     if prefix := LEVEL.match(text):
         level, text = LEVELS[prefix[1].lower()], text[prefix.end() :]

@@ -44,12 +44,12 @@ class Fact(NamedTuple):
 
     @property
     def is_of_stranger(self) -> bool:
-        """Whether the kernel has ended a program that is neither of the stack nor a VM."""
+        """Whether this fact is the kernel's kill of a program that is not of the stack or a VM."""
         return self.kind is Kind.KILLED and not self.resource.startswith((*STACK, "qemu", "kvm"))
 
     @property
     def is_of_primary(self) -> bool:
-        """Whether a plan is about the promoted role."""
+        """Whether this fact, a planned action, is about the promoted role."""
         return bool(re.search(r"\(.*\b(Promoted|Master) ", self.line.text))
 
 

@@ -19,7 +19,7 @@ FIRST_CAPITAL = re.compile(r"^(?!Corosync|Pacemaker)[A-Z](?![A-Z])")
 
 
 def mistake(evidence: Evidence, site: Site | None, rules: str, *about: str, of: str = "") -> Chain:
-    """Return the first of `rules` that is broken for one of the nodes or resources in `about`.
+    """Return as a chain the first of `rules` that `site` breaks for one of the names `about`.
 
     `of` is a pattern for the part and the state of the hits that count, as `protocol A`.
     """

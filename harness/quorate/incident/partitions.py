@@ -72,6 +72,7 @@ def _losses_seen_by_outcasts(facts: Sequence[Fact]) -> Iterator[Fact]:
     speakers = {fact.line.node for fact in facts}
 
     def is_loser(node: str, at_s: float) -> bool:
+        """Return whether `node` was fenced or lost quorum around `at_s`."""
         is_fenced = _within(by_kind_and_node[Kind.FENCED, node], at_s - TOGETHER_S, at_s + FENCED_S)
         return bool(
             is_fenced

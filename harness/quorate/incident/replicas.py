@@ -82,7 +82,7 @@ def other_end(evidence: Evidence, broken: Fact) -> Fact | None:
 
 
 def current_states(evidence: Evidence, node: str, at_s: float, *states: str) -> list[Fact]:
-    """Return the last change of some states for each replica of a node, since its boot."""
+    """Return the last change of `states` for each replica on `node`, from its boot to `at_s`."""
     boots = evidence.all(Kind.BOOTED, until_s=at_s, node=node)
     from_s = boots[-1].at_s if boots else -inf
     last_by_resource = {}

@@ -31,18 +31,19 @@ def is_back(fact: Fact) -> bool:
 
 
 def is_sign(line: Line) -> bool:
-    """Return whether an incident may be near a line."""
+    """Return whether `line` is an error or an unusual fact, so that an incident may be near."""
     facts = [*facts_of(line)]
     return any(map(_is_unusual, facts)) if facts else is_error(line)
 
 
 def _is_unusual(fact: Fact) -> bool:
+    """Return whether `fact` is no part of a healthy cluster's routine."""
     is_usual = fact.kind in USUAL or fact.is_of_stranger
     return is_bad(fact) if fact.kind is Kind.REPLICA else not is_usual
 
 
 def may_tell(line: Line) -> bool:
-    """Return whether the search for a cause can use a line that is no fact."""
+    """Return whether `line`, though no known message, can help in the search for a cause."""
     if line.level <= WARNING or "(" in line.program or " [ " in line.text:
         return True
     is_of_drbd = "drbd" in line.text[:12] or "fence-peer" in line.program

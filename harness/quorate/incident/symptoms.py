@@ -28,7 +28,10 @@ LONG_PAUSE_S = 2.0
 
 
 def chains(evidence: Evidence, from_s: float, until_s: float) -> list[Chain]:
-    """Return what has hit services and nodes, the gravest first. No chain is a part of another."""
+    """Return a chain for each trouble that hit services or nodes in the period, gravest first.
+
+    No chain is a part of another.
+    """
     period = evidence, from_s, until_s
     fencings = [*_misfire_chains(*period), *_fencing_chains(*period)]
     lost_nodes = [chain for chain in _lost_node_chains(*period) if not chain.intended]
@@ -47,7 +50,7 @@ def chains(evidence: Evidence, from_s: float, until_s: float) -> list[Chain]:
 
 
 def all_chains(evidence: Evidence, from_s: float, until_s: float) -> list[Chain]:
-    """Return `chains`, and then trouble that has passed or has hit no service yet.
+    """Return the chains of grave trouble, then of trouble that passed or hit no service yet.
 
     A test causes such trouble on purpose, so it is no cause of a failed test.
     """
@@ -169,7 +172,10 @@ def _lost_node_chains(evidence: Evidence, from_s: float, until_s: float) -> Iter
 
 
 def _as_split(evidence: Evidence, chain: Chain, loss: Fact) -> Chain:
-    """Return one effect for all losses of a cut after which no side has quorum."""
+    """Return `chain` with "the cluster split" as its effect, if no side has quorum at `loss`.
+
+    All losses of that cut then have one effect.
+    """
     ends = next((link.about for link in chain.links if link.topic == "cut"), ())
     known = [node for node in ends if evidence.lines(node)]
     if len(known) < 2 or not all(why_no_quorum(evidence, loss.at_s + 1, node) for node in known):
@@ -179,7 +185,7 @@ def _as_split(evidence: Evidence, chain: Chain, loss: Fact) -> Chain:
 
 
 def _has_rejoined(evidence: Evidence, loss: Fact, until_s: float) -> bool:
-    """Return whether a node has joined between its last fencing and a loss."""
+    """Return whether the node of `loss` has joined between its last fencing and that loss."""
     kinds = (Kind.FENCED, Kind.FENCE_ASKED)
     last_s = max(
         fact.at_s for kind in kinds for fact in evidence.all(kind, until_s=until_s, node=loss.node)

@@ -107,6 +107,7 @@ def trouble_of(line: Line) -> Trouble | None:
 
 @lru_cache(maxsize=2**12)
 def _trouble(program: str, level: int, text: str) -> Trouble | None:
+    """Return the kind of trouble of which `program` complains in `text`, or None. Cached."""
     text = text.lower()
     is_output = program.startswith(STACK) and text.endswith("]")  # of an agent
     if is_output or NOISE.search(text) or (level >= INFO and program.startswith("pacemaker")):
@@ -123,6 +124,7 @@ def is_noise(line: Line) -> bool:
 
 @lru_cache(maxsize=2**14)
 def _is_noise(text: str) -> bool:
+    """Return whether healthy nodes log `text` too. The result is cached."""
     return bool(NOISE.search(text.lower()))
 
 
@@ -132,7 +134,7 @@ def is_denial(line: Line) -> bool:
 
 
 def is_error(line: Line) -> bool:
-    """Return whether the stack, an agent, libvirt or the kernel reports that it cannot work."""
+    """Return whether `line` is an error of the stack, an agent, libvirt or the kernel."""
     program, text = line.program, line.text
     if is_denial(line):
         return True

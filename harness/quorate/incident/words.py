@@ -74,6 +74,7 @@ def safe_text(evidence: Evidence, line: Line, text: str | None = None) -> str:
 
 
 def _cut(text: str, length: int) -> str:
+    """Return `text` shortened to `length` at the end of a word, with " ..." if it was cut."""
     return shorten(text, length, placeholder=" ...")
 
 
@@ -116,7 +117,7 @@ def complaints_about(
 
 
 def is_agent_known(evidence: Evidence, failure: Fact) -> bool:
-    """Return whether the CIB or a line tells which agent a resource has."""
+    """Return whether the CIB or a log line names the agent of the resource of `failure`."""
     site = evidence.site_at(failure.at_s)
     if site and failure.resource in site.cib.resources:
         return True
@@ -129,14 +130,17 @@ def as_agent_output(line: Line) -> Line:
 
 
 def lines_naming_resource(evidence: Evidence, fact: Fact, lines: Iterable[Line]) -> list[Line]:
-    """Return the lines that name the software of a resource, and none of its siblings."""
+    """Return those `lines` that name the resource of `fact` or its software, but no sibling."""
     names, strangers = _resource_and_sibling_words(evidence, fact)
     worded = ((line, _words_of(f"{line.program} {line.text}")) for line in lines)
     return [line for line, words in worded if words & names and not words & strangers]
 
 
 def most_telling(lines: Sequence[Line]) -> Line | None:
-    """Return the first line that gives a reason, from as deep in the stack as possible."""
+    """Return the one of `lines` that best explains a failure, or None if there are none.
+
+    That is the first line that gives a reason, from as deep in the stack as possible.
+    """
     stated = {line.text for line in lines if line.program == AGENT and line.level == ERROR}
     errors = [
         line.text

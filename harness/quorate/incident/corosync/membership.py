@@ -76,7 +76,7 @@ def _fault_behind_loss(evidence: Evidence, loss: Fact, _from_s: float) -> Chain:
 
 
 def injected_fault(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
-    """Return a test's fault in this period, for which the node may be fenced."""
+    """Return a chain if a test injected a fault in the period for which `node` may be fenced."""
     if fault := evidence.first(Kind.FAULT, from_s, until_s, node=node):
         return logged(f"the test injected a fault ({fault.detail})", fault.line, intended=True)
     return Chain()
@@ -115,7 +115,7 @@ def _death_behind_loss(evidence: Evidence, loss: Fact, from_s: float) -> Chain:
 
 
 def _is_clean(evidence: Evidence, loss: Fact) -> bool:
-    """Return whether Pacemaker has accepted that a node is gone."""
+    """Return whether the node of `loss` left without being called unclean or being fenced."""
     kinds = (Kind.UNEXPECTED, Kind.UNCLEAN, Kind.FENCE_ASKED, Kind.FENCED)
     period = loss.at_s - SLACK_S, loss.at_s + DETECTION_S
     return not any(evidence.first(kind, *period, node=loss.node) for kind in kinds)
@@ -178,7 +178,7 @@ def _cut_behind_loss(evidence: Evidence, loss: Fact, _from_s: float) -> Chain:
 
 
 def _quick_return(evidence: Evidence, loss: Fact, _from_s: float) -> Chain:
-    """Return that the lost node was only cut off or frozen: it is back without a boot."""
+    """Return a chain if the node of `loss` came back without a boot: it was cut off or frozen."""
     node, witness = loss.node, loss.line.node
     back = evidence.first(Kind.MERGED, loss.at_s, loss.at_s + REPLY_S, node=witness)
     if not back and evidence.lines(node, until_s=loss.at_s):

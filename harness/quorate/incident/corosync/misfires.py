@@ -16,7 +16,7 @@ RACE = "quorum-ignored two-node-with-third-vote fence-race"
 
 
 def misfire(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
-    """Return the chain of a node that went down while another one was being fenced."""
+    """Return a chain if `node` went down in the period while another node was being fenced."""
     for request in evidence.all(Kind.FENCE_ASKED, from_s, until_s):
         if request.node == node or not (down_s := _went_down_s(evidence, node, request)):
             continue
@@ -29,7 +29,10 @@ def misfire(evidence: Evidence, node: str, from_s: float, until_s: float) -> Cha
 
 
 def _went_down_s(evidence: Evidence, node: str, request: Fact) -> float | None:
-    """Return when a node fell silent, if it was a member and never learnt the result."""
+    """Return when `node` fell silent during the fencing `request`, or None if it did not.
+
+    It counts only if the node was a member, and never learnt the result.
+    """
     ends = (evidence.first(kind, request.at_s, node=node) for kind in (Kind.OFF, Kind.BOOTED))
     if not (end := next(filter(None, ends), None)):
         return None

@@ -27,7 +27,7 @@ class Cut(NamedTuple):
 
 
 def why_cut(evidence: Evidence, effect: Fact, within_s: float = TOKEN_S) -> Chain:
-    """Return the failure of the network behind a fact as a link, the same from both sides."""
+    """Return the network failure behind `effect` as a chain, worded alike for both sides."""
     if not (cut := failed_path(evidence, effect, within_s)):
         return Chain()
     groups = sorted(map(sorted, cut.ends), key=lambda group: (len(group), group))
@@ -47,7 +47,7 @@ def _name_sides(groups: list[list[str]]) -> str:
 
 
 def failed_path(evidence: Evidence, effect: Fact, within_s: float) -> Cut | None:
-    """Return the ends and the link, if the logs show that the network failed before a fact."""
+    """Return the network cut that the logs show before `effect`, with its ends; or None."""
     if effect.kind in (Kind.REPLICA, Kind.LINK_DOWN, Kind.ATTRIBUTE):
         return _cut_of_one_link(evidence, effect, within_s) or _cut_of_replication(evidence, effect)
     token = evidence.before(Kind.TOKEN_LOST, effect.at_s, DETECTION_S, node=effect.line.node)
@@ -68,6 +68,7 @@ def _cut_by_names(evidence: Evidence, loss: Fact, token_s: float) -> Cut | None:
     views = [fact for kind in kinds for fact in evidence.all(kind, token_s - TOKEN_S, until_s)]
 
     def nodes_missed(by: str) -> set[str]:
+        """Return the other nodes that the node `by` has reported lost since the token was lost."""
         return {
             fact.node for fact in views if fact.line.node == by and fact.at_s >= token_s - SLACK_S
         } - {by}
@@ -144,7 +145,7 @@ def _cut_between_two(evidence: Evidence, loss: Fact) -> Cut | None:
 
 
 def _cut_of_one_link(evidence: Evidence, effect: Fact, within_s: float) -> Cut | None:
-    """Return the link of Corosync that the node of `effect` and another one have just lost."""
+    """Return a cut if the node of `effect` and a peer have just lost one Corosync link."""
     ends = _links_still_down(evidence, effect.at_s - within_s, effect.at_s + SLACK_S)
     if not (downs := ends.get(effect.node)) or not any(
         _are_opposite(downs, other_downs) for other_downs in ends.values()

@@ -52,7 +52,7 @@ def _has_company(evidence: Evidence, waiting: Fact) -> bool:
 
 
 def why_no_quorum(evidence: Evidence, at_s: float, node: str) -> Chain:
-    """Return the chain of a node that has no quorum at a moment, or nothing if it has one."""
+    """Return why `node` has no quorum at `at_s`; an empty chain if it has quorum."""
     last = evidence.before(Kind.NO_QUORUM, at_s, node=node)
     if not last or evidence.first(Kind.QUORUM, last.at_s, at_s, node=node):
         return Chain()

@@ -198,13 +198,13 @@ def why_disconnected(evidence: Evidence, broken: Fact) -> Chain:
 
 
 def last_break(evidence: Evidence, fact: Fact) -> Chain:
-    """Return why a replica was without its peer at the time of a fact."""
+    """Return why the replica of `fact` was without its peer at the time of that fact."""
     ends = _ended_connections(evidence, fact)
     return _why_ended(evidence, ends[-1]) if ends else Chain()
 
 
 def _ended_connections(evidence: Evidence, fact: Fact) -> list[Fact]:
-    """Return the end of each connection that a replica lacks at the time of a fact."""
+    """Return the ending of each connection that the replica of `fact` lacks at that time."""
     ends: dict[str, Fact] = {}
     for change in state_changes(evidence, fact, "conn", until_s=fact.at_s + 0.5):
         if _is_break(change) or _is_parting(change):
@@ -248,10 +248,12 @@ def _role(evidence: Evidence, fact: Fact) -> str:
 
 
 def _is_break(change: Fact) -> bool:
+    """Return whether `change` is the break of a DRBD connection that was established."""
     return change.detail in BROKEN and change.former not in UNCONNECTED
 
 
 def _is_parting(change: Fact) -> bool:
+    """Return whether `change` is the orderly end of a DRBD connection."""
     return change.former in CONNECTED and change.detail in ("Disconnecting", "TearDown")
 
 
@@ -264,7 +266,10 @@ def why_handler_was_called(evidence: Evidence, call: Fact) -> Chain:
 def failed_handler(
     evidence: Evidence, node: str, from_s: float, until_s: float, is_own: Callable[[str], bool]
 ) -> Chain:
-    """Return the chain of a replica's last fence-peer handler in this boot, if it has failed."""
+    """Return a chain if the last fence-peer handler of a replica on `node` has failed.
+
+    Only this boot counts, and only the replicas for which `is_own` is true.
+    """
     boots = evidence.all(Kind.BOOTED, from_s, until_s, node=node)
     ends = evidence.all(Kind.HANDLED, boots[-1].at_s if boots else from_s, until_s, node=node)
     ends = [end for end in ends if is_own(end.resource)]
@@ -290,7 +295,7 @@ def failed_handler(
 
 
 def why_frozen(evidence: Evidence, node: str, at_s: float, from_s: float = 0) -> Chain:
-    """Return the chain of a replica that takes no I/O at a moment, since another one."""
+    """Return why a replica on `node` takes no I/O at `at_s`, if that began after `from_s`."""
     for change in current_states(evidence, node, at_s, "quorum"):
         is_hit = change.detail == "no" and _role(evidence, change) != "Secondary"
         if is_hit and change.at_s >= from_s and (chain := why_without_quorum(evidence, change)):

@@ -65,7 +65,7 @@ def _alone_s(evidence: Evidence, disk: Fact) -> float:
 
 
 def why_unusable(evidence: Evidence, node: str, at_s: float, names: Collection[str]) -> Chain:
-    """Return what keeps DRBD on a node from being promoted for some resources of Pacemaker."""
+    """Return why DRBD on `node` cannot be promoted at `at_s` for the resources `names`."""
     if cause := why_outvoted(evidence, node, at_s, names):
         return cause
     disks = current_states(evidence, node, at_s, "disk")
@@ -89,7 +89,7 @@ def why_unusable(evidence: Evidence, node: str, at_s: float, names: Collection[s
 
 
 def why_outvoted(evidence: Evidence, node: str, at_s: float, names: Collection[str]) -> Chain:
-    """Return why DRBD on a node has no quorum for some resources of Pacemaker."""
+    """Return why DRBD on `node` has no quorum at `at_s` for the resources `names`."""
     lost = (
         change for change in current_states(evidence, node, at_s, "quorum") if change.detail == "no"
     )
@@ -98,7 +98,7 @@ def why_outvoted(evidence: Evidence, node: str, at_s: float, names: Collection[s
 
 
 def _may_serve_resources(evidence: Evidence, replica: str, names: Collection[str]) -> bool:
-    """Return whether DRBD has only one resource, or else one with a name like theirs."""
+    """Return whether `replica` is DRBD's only resource, or is a part of one of `names`."""
     known = {change.resource for change in evidence.all(Kind.REPLICA)}
     devices = {name for name in known if re.fullmatch(r"drbd\d+", name)}
     is_only = max(len(devices), len(known - devices)) <= 1

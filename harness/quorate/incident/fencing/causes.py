@@ -46,7 +46,7 @@ def why_fenced(evidence: Evidence, fencing: Fact) -> Chain:
 
 
 def decision_of(evidence: Evidence, fencing: Fact) -> Fact | None:
-    """Return the scheduler's first reason since the node was last fenced."""
+    """Return the scheduler's first decision for `fencing` since that node was last fenced."""
     earlier = evidence.all(Kind.FENCED, until_s=fencing.at_s - REPLY_S, node=fencing.node)
     from_s = max([fencing.at_s - RECHECK_S, *(fact.at_s + SLACK_S for fact in earlier)])
     decisions = evidence.all(Kind.UNCLEAN, from_s, fencing.at_s + SLACK_S, node=fencing.node)
@@ -92,7 +92,7 @@ def _is_loss_over(evidence: Evidence, loss: Fact, at_s: float, lasts_s: float) -
 
 
 def _foreign_request(*facts: Fact) -> Fact | None:
-    """Return the line that names a program other than Pacemaker as the one that asked."""
+    """Return the first of `facts` in which a program other than Pacemaker asks for a fencing."""
     return next(
         (fact for fact in facts if fact.kind is not Kind.UNCLEAN and fact.detail not in CONTROLLER),
         None,
@@ -209,7 +209,7 @@ def _why_refused(evidence: Evidence, refusal: Fact) -> Chain:
 
 
 def fencing_is_off(evidence: Evidence, until_s: float) -> Chain:
-    """Return a link if a node was lost without warning, and the cluster went on without fencing."""
+    """Return a chain if a node was lost unexpectedly, and the cluster went on without fencing."""
     for loss in node_losses(evidence, 0, until_s):
         kinds = (Kind.UNCLEAN, Kind.FENCE_ASKED, Kind.FENCED)
         if shutdown_of(evidence, loss.node, loss.at_s) or any(map(evidence.all, kinds)):
@@ -224,7 +224,7 @@ def fencing_is_off(evidence: Evidence, until_s: float) -> Chain:
 
 
 def why_late(evidence: Evidence, fencing: Fact, from_s: float) -> Chain:
-    """Return a failed attempt before a fencing, or a delay that was most of its time."""
+    """Return why `fencing` took long: a failed attempt before it, or a configured delay."""
     node, until_s = fencing.node, fencing.at_s
     if failed := why_not_fenced(evidence, node, from_s, until_s):
         return failed

@@ -38,7 +38,7 @@ LEFT = re.compile(r"no longer part|un-?expectedly down|unrunnable|is unclean|tho
 
 
 def stated_reason(evidence: Evidence, decision: Fact) -> Chain:
-    """Return the cause of a fencing if the scheduler's reason is all of it."""
+    """Return a chain if the reason in the scheduler's `decision` to fence is the whole cause."""
     node, line, at_s = decision.node, decision.line, decision.at_s
     for reason, (text, fix) in FINAL.items():
         if reason in decision.detail:
@@ -49,7 +49,7 @@ def stated_reason(evidence: Evidence, decision: Fact) -> Chain:
 
 
 def other_reason(evidence: Evidence, decision: Fact) -> Chain:
-    """Return the chain of a reason that no failure, loss or death in the logs accounts for."""
+    """Return the chain of a `decision` to fence that no logged failure, loss or death explains."""
     node, line, at_s = decision.node, decision.line, decision.at_s
     if LEFT.search(decision.detail):
         return why_lost(evidence, decision)

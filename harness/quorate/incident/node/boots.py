@@ -35,7 +35,7 @@ def unannounced_boots(evidence: Evidence, from_s: float, until_s: float) -> Iter
 
 
 def is_announced(evidence: Evidence, boot: Fact) -> bool:
-    """Return whether a node was shut down, lost or fenced at the end of its life before a boot."""
+    """Return whether the node of `boot` was shut down, lost or fenced just before it."""
     node, last_s = boot.node, _last_line_s(evidence, boot)
     from_s = last_s - ENDING_S
     facts = evidence.facts_between(from_s, last_s)

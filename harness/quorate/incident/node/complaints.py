@@ -51,7 +51,7 @@ def deepest_complaint(
 
 
 def network_complaint(evidence: Evidence, at_s: float, *nodes: str) -> Chain:
-    """Return what one of some nodes has noticed of its network, before a connection broke."""
+    """Return a network complaint that one of `nodes` logged shortly before `at_s`, as a chain."""
     for trouble, within_s in OF_NETWORK.items():
         for node in nodes:
             if chain := deepest_complaint(evidence, node, at_s - within_s, at_s + 1, [trouble]):
@@ -60,7 +60,7 @@ def network_complaint(evidence: Evidence, at_s: float, *nodes: str) -> Chain:
 
 
 def thin_pool_blocks_writes(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
-    """Return that a full thin pool has held writes for longer than it does by default."""
+    """Return a chain if a full thin pool on `node` held writes for longer than by default."""
     lines = evidence.lines(node, from_s, until_s)
     modes = [line for line in lines if line.program == "kernel" and "switching pool" in line.text]
     for line, end_s in zip(modes, [*(later.at_s for later in modes[1:]), until_s], strict=False):
@@ -72,7 +72,10 @@ def thin_pool_blocks_writes(evidence: Evidence, node: str, from_s: float, until_
 
 
 def why_denied(evidence: Evidence, error: Line) -> Chain:
-    """Return the refusal of AppArmor or SELinux that is behind an error. It names the same file."""
+    """Return the denial by AppArmor or SELinux that names the same file as `error`, as a chain.
+
+    It names the same file.
+    """
     for line in filter(is_denial, evidence.lines(error.node, error.at_s - STEP_S, error.at_s + 1)):
         name = re.search(r' (?:name|path)="([^"]+)"', line.text)
         is_named = name and name[1] in error.text and "denied" in error.text.lower()
@@ -86,7 +89,7 @@ def why_denied(evidence: Evidence, error: Line) -> Chain:
 
 
 def why_killed(evidence: Evidence, line: Line) -> Chain:
-    """Return the kernel's line about the end of a process, or about many that crashed at once."""
+    """Return the chain for the kernel's `line` on a killed process, or on many that crashed."""
     near = evidence.all(Kind.KILLED, line.at_s - LAST_S, line.at_s + LAST_S, node=line.node)
     crashes = {kill.resource: kill.line for kill in near if kill.detail}
     if not (is_kill := "Kill" in line.text) and len(crashes) > 2:

@@ -64,7 +64,7 @@ def why_died(evidence: Evidence, death: Fact) -> Chain:
 
 
 def stop_timed_out(evidence: Evidence, node: str, from_s: float, until_s: float) -> Chain:
-    """Return that systemd has killed Pacemaker while it stopped its resources."""
+    """Return a chain if systemd killed Pacemaker on `node` while it was stopping its resources."""
     for line in evidence.lines(node, from_s, until_s):
         if line.program == "systemd" and STOP_TIMEOUT.match(line.text):
             text = f"systemd killed Pacemaker on {node} before it had stopped its resources"
@@ -85,7 +85,7 @@ def _why_reset(evidence: Evidence, reset: Fact) -> Chain:
 
 
 def self_fencing(evidence: Evidence, node: str, at_s: float) -> Chain:
-    """Return what SBD has warned of, and what is below that."""
+    """Return SBD's warning on `node` before `at_s` as a chain, with what slowed the node."""
     warning = deepest_complaint(evidence, node, at_s - NOTICE_S, at_s, [Trouble.WATCHDOG])
     return warning and warning.because(
         deepest_complaint(evidence, node, at_s - LAST_S, at_s, SLOWING)
@@ -107,7 +107,10 @@ def pause_s(pause: Fact) -> float:
 
 
 def last_words(evidence: Evidence, node: str, at_s: float) -> Chain:
-    """Return why a node fell silent by a moment. A log that just ends does not tell."""
+    """Return why `node` fell silent by `at_s`, from its last log lines.
+
+    A log that just ends does not tell.
+    """
     boot = evidence.first(Kind.BOOTED, at_s - TOKEN_S, at_s, node=node)
     until_s = boot.at_s - 0.001 if boot else at_s
     if not evidence.lines(node, until_s=until_s):

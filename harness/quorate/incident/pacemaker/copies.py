@@ -37,7 +37,7 @@ def unequal_replicas(evidence: Evidence, from_s: float, until_s: float) -> Itera
 
 
 def started_outside(evidence: Evidence, twice: Fact) -> Chain:
-    """Return why a probe found a resource running on a node that had just booted."""
+    """Return a chain if the resource that ran `twice` was started outside Pacemaker at a boot."""
     name = twice.resource
     probe = evidence.before(Kind.SUCCEEDED, twice.at_s, LAST_S, resource=name, action="probe")
     if not (probe and (boot := evidence.before(Kind.BOOTED, probe.at_s, node=probe.node))):

@@ -35,7 +35,7 @@ MONITOR_S = 120.0
 
 
 def changed_attribute(evidence: Evidence, plan: Fact) -> Fact | None:
-    """Return what an agent has just reported about the node that a resource leaves.
+    """Return the latest change of an attribute of the node that `plan` takes a resource from.
 
     The log has a change at once, and the scheduler only after its `dampen`. So an older change
     counts if the scheduler has not run since.
@@ -86,7 +86,7 @@ def is_in_standby(evidence: Evidence, node: str, at_s: float) -> bool:
 
 
 def why_planned(evidence: Evidence, plan: Fact) -> str:
-    """Return why the scheduler took a resource from its node, if the evidence shows it."""
+    """Return in words why the scheduler's `plan` takes a resource from its node, or ""."""
     node, at_s = plan.node, plan.at_s
     if order := shutdown_of(evidence, node, at_s):
         return order.links[0].text
@@ -193,7 +193,10 @@ def _attraction(evidence: Evidence, move: Fact, site: Site | None, *, is_back: b
 
 
 def _promoted_in_resync(evidence: Evidence, move: Fact, site: Site) -> Chain:
-    """Return that the primary was the target of a resync, so that its peer had the higher score."""
+    """Return a chain if `move` came about because the primary was the target of a resync.
+
+    Its peer then has the higher promotion score.
+    """
     needed = (site.cib.resources.get(name) for name in sorted(needed_by(site, move.resource)))
     for replica in filter(None, needed):
         drbd = replica.params["drbd_resource"].text

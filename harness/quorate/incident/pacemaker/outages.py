@@ -201,7 +201,10 @@ def _why_no_node_took_over(
 
 
 def _is_too_late(evidence: Evidence, cause: Chain, outcome: Outcome, plans: list[Fact]) -> bool:
-    """Return whether `cause` came after the stop was planned, so that it cannot explain that."""
+    """Return whether `cause` came after `plans` stopped the resource of `outcome`.
+
+    Such a cause cannot explain the stop.
+    """
     plans_of_resource = (plan for plan in plans if plan.resource == outcome.resource)
     stop = next(
         (

@@ -34,7 +34,7 @@ Injected = Callable[[Site], Collection[Element]]
 def why_down(
     evidence: Evidence, name: str, from_s: float, until_s: float, injected: Injected = lambda _: ()
 ) -> Chain:
-    """Return what keeps a resource from running at the end of a period."""
+    """Return why the resource `name` does not run at `until_s`."""
     site = evidence.site_at(until_s)
     names = needed_by(site, name)
     for plan in evidence.all(Kind.PLANNED, from_s, until_s)[::-1]:
@@ -62,7 +62,7 @@ def why_down(
 def why_kept(
     evidence: Evidence, name: str, nodes: Sequence[str], period: Period, injected: Injected
 ) -> Chain:
-    """Return what keeps a resource that runs from the first of some other nodes."""
+    """Return why the running resource `name` does not move to the first of `nodes`."""
     site = evidence.site_at(period[1])
     companions = site.constraints.companions.leaders(name) if site else {}
     names = needed_by(site, name) | {end.id for end in companions}
@@ -85,7 +85,7 @@ def why_kept(
 
 
 def _obstacle_for_all(evidence: Evidence, from_s: float, until_s: float) -> Chain:
-    """Return what holds all resources: no quorum, or a node that is not fenced."""
+    """Return a chain if all resources are blocked: by a lost quorum, or by an unfenced node."""
     last = evidence.before(Kind.TRANSITION, until_s) or evidence.before(Kind.NO_QUORUM, until_s)
     is_gone = last and evidence.first(Kind.FENCED, last.at_s, until_s, node=last.node)
     site = evidence.site_at(until_s)
@@ -108,7 +108,7 @@ def _obstacle_for_all(evidence: Evidence, from_s: float, until_s: float) -> Chai
 
 
 def _waiting_probe(evidence: Evidence, name: str, from_s: float, until_s: float) -> Chain:
-    """Return that the last transition could not probe resource `name` on a node that is pending."""
+    """Return a chain if the start of resource `name` waits for a probe on a pending node."""
     probe = rf"Action {re.escape(name)}(?::\d+)?_monitor_0 on (\S+) is unrunnable \(.*pending\)"
     for last in evidence.all(Kind.TRANSITION, from_s, until_s)[-1:]:
         for line in evidence.lines(last.line.node, last.at_s - SLACK_S, last.at_s):
@@ -161,7 +161,10 @@ def _ask_scheduler(
 def _barring_failure(
     evidence: Evidence, site: Site | None, names: set[str], from_s: float, until_s: float
 ) -> Chain:
-    """Return a failure that still counts. It may be far older than the logs."""
+    """Return the chain of a past failure that still bars one of the resources `names`.
+
+    It may be far older than the logs.
+    """
     for bar in evidence.all(Kind.BARRED, from_s, until_s)[::-1]:
         members = {member.id for member in site.cib.members(bar.resource)} if site else set()
         for name in names & {bar.resource, *members}:
@@ -170,7 +173,10 @@ def _barring_failure(
 
 
 def _missing_agent(site: Site | None, names: set[str]) -> Chain:
-    """Return a probe that keeps a resource from a node. Pacemaker counts it as no failure."""
+    """Return a chain if a probe found the agent of one of `names` not installed on a node.
+
+    Pacemaker counts that as no failure. Pacemaker counts it as no failure.
+    """
     for result in site.cib.root.iterfind("status//lrm_rsc_op[@rc-code='5']") if site else ():
         name, node = next(result.iterancestors()).get("id", ""), result.get("on_node", "")
         if site and name in names and _is_usable(site, name, node):
@@ -196,7 +202,7 @@ def _missing_promotion_score(
     until_s: float,
     among: Collection[str] = (),
 ) -> Chain:
-    """Return a replica of which no copy on a usable node has a score to be promoted."""
+    """Return a chain if a clone among `names` has no promotion score on any usable node."""
     if not site:
         return Chain()
     copies = sorted(copy for copy in cib_status.running(site.cib.root) if copy[1] in site.cib.nodes)
@@ -225,7 +231,10 @@ def _missing_promotion_score(
 
 
 def _agent_warning(evidence: Evidence, site: Site, name: str, node: str, until_s: float) -> Chain:
-    """Return the last warning of a resource's agent about a node. Its peer may set the score."""
+    """Return the last warning about `node` by the agent of resource `name`, as a chain.
+
+    The node's peer may set the score.
+    """
     lines = (line for member in site.nodes for line in evidence.lines(member, until_s=until_s))
     warnings = (line for line in lines if line.agent_of == name and line.level <= WARNING)
     about = [line for line in warnings if line.node == node or node in line.text]

@@ -18,7 +18,7 @@ LONGEST_HEAD, PRINT_S = 8, 1.0
 
 
 def fold_kernel_reports(lines: Iterable[Line]) -> list[Line]:
-    """Return lines with only the first one of each report, which becomes an error."""
+    """Return `lines` with each long kernel report reduced to its first line, as an error."""
     lines_by_source: dict[tuple[str, str, bool], list[Line]] = defaultdict(list)
     last: dict[tuple[str, str, bool], Line] = {}
     for line in lines:
@@ -38,7 +38,7 @@ def fold_kernel_reports(lines: Iterable[Line]) -> list[Line]:
 
 
 def _keep_head(lines: list[Line], body: Line) -> None:
-    """Of the last `lines` before the `body` of a report, keep only its first one, as an error."""
+    """Replace the last `lines`, which lead up to a kernel report's `body`, by one error line."""
     head = [line for line in lines[-LONGEST_HEAD:] if body.at_s - line.at_s <= PRINT_S]
     if head:
         first = next((line for line in head if trouble_of(line) in REPORTED), head[-1])

@@ -24,7 +24,7 @@ RARE_SHARE = 0.1
 def rare_lines_before(
     near: Sequence[Line], usual: Iterable[Line], chain: Chain, explained: Iterable[Link]
 ) -> list[Line]:
-    """Return the rarest and nearest of some lines before a chain's beginning, in the order of time.
+    """Return the rarest lines of `near` from just before `chain` began, in order of time.
 
     A line is the rarer, the fewer minutes of `near` and `usual` have its shape.
     """
@@ -36,6 +36,7 @@ def rare_lines_before(
     first = min((link.place for link in chain.links if link.at_s == at_s), default=None)
 
     def factor(line: Line) -> float:
+        """Return the score of `line`: higher if it is rare and comes just before the chain."""
         if line.shape in taken or len(minutes[line.shape]) > often:
             return 0
         is_about_effect = line.node in names or line.agent_of in names
@@ -52,7 +53,7 @@ def rare_lines_before(
 def outstanding_lines(
     lines: Sequence[Line], usual: Iterable[Line], until_s: float
 ) -> tuple[list[Line], list[Line]]:
-    """Return the notable or rare lines of whole logs, the most telling first; and the notable ones.
+    """Return the rare or notable `lines` by rank, and then a list of the notable ones only.
 
     The end of a log says nothing, so nearness counts only if `until_s` is finite.
     """
@@ -64,6 +65,7 @@ def outstanding_lines(
     }
 
     def factor(line: Line) -> float:
+        """Return the score of `line`: 0 unless it is rare or notable, higher if it is near."""
         is_wanted = len(minutes[line.shape]) <= often or is_notable(line)
         return _nearness(abs(until_s - line.at_s)) / hours[line.shape] if is_wanted else 0
 
@@ -93,7 +95,10 @@ def _nearness(distance_s: float) -> float:
 
 
 def _rank_lines(lines: Sequence[Line], factor: Callable[[Line], float]) -> list[Line]:
-    """Return one line of each shape. Who says much, as at a start, says little with each line."""
+    """Return one of `lines` for each shape, sorted by weight times `factor`, the best first.
+
+    A program that logs much, as at its start, gets less weight for each line.
+    """
     is_of_boot, lines = (
         boot_chatter_test(lines),
         fold_kernel_reports(line for line in lines if line.text),

@@ -29,12 +29,15 @@ GRAVE = re.compile(r"\b(?:ERROR|CRIT|FATAL|PANIC|EMERG)")
 
 
 def is_weighty(line: Line) -> bool:
-    """Return whether a line is more than routine."""
+    """Return whether `line` has enough weight as a possible cause to be more than routine."""
     return weight(line) >= 0.3
 
 
 def weight(line: Line) -> float:
-    """Return what a line counts, by who speaks and how. The stack replies much to any trouble."""
+    """Return how likely `line` shows a cause, from 0 to 2, by its program, level and words.
+
+    The stack logs much in reaction to any trouble, so its lines weigh less.
+    """
     if facts := [*facts_of(line)]:
         return 0.25 if any(map(_may_be_cause, facts)) else 0
     if REACTION.search(line.text):
@@ -60,6 +63,7 @@ def weight(line: Line) -> float:
 
 
 def _may_be_cause(fact: Fact) -> bool:
+    """Return whether `fact` is of a kind that can be a cause, or a bad change of a replica."""
     return fact.kind in TELLING or (fact.kind is Kind.REPLICA and is_bad(fact))
 
 
@@ -91,13 +95,14 @@ def is_notable(line: Line) -> bool:
 
 
 def boot_chatter_test(lines: Iterable[Line]) -> Callable[[Line], bool]:
-    """Return a test for what a starting system says of itself, in words that only sound bad."""
+    """Return a function that says whether a line is a harmless message of a boot in `lines`."""
     boots = (line for line in lines if any(fact.kind is Kind.BOOTED for fact in facts_of(line)))
     seconds = {
         (boot.node, int(boot.at_s) + after) for boot in boots for after in range(int(BOOT_S))
     }
 
     def is_boot_chatter(line: Line) -> bool:
+        """Return whether `line` is a harmless message of a node that is booting."""
         if (line.node, int(line.at_s)) not in seconds:
             return False
         is_loud_below = line.program.startswith(BELOW) and LOUD.search(line.text)

@@ -39,7 +39,10 @@ class Clocks:
         self.reference: Clock | None = None
 
     def note(self, clock: Clock, line: Line) -> bool:
-        """Return whether a message is shared, and note its time. A repeated one is of no use."""
+        """Store the time of `line` on `clock` and return True, if all nodes log that message.
+
+        A message that is repeated is of no use for comparing clocks.
+        """
         if shared := SHARED.search(line.text):
             times = self._times[clock]
             earlier_s = times.setdefault(shared[0], line.at_s)
@@ -50,7 +53,7 @@ class Clocks:
         return bool(shared)
 
     def compare(self) -> None:
-        """Compare each clock with the reference, or with one that has been compared."""
+        """Work out each clock's lead over the reference clock, from the messages they share."""
         waiting = sorted(self._times, key=lambda clock: (clock.style != "zone", clock))
         self.reference = waiting[0] if waiting else None
         common: dict[str, float | None] = {}
@@ -76,7 +79,7 @@ class Clocks:
         return sorted(sure or pairs.values())
 
     def lead_s(self, clock: Clock, near_s: float) -> float:
-        """Return how far a clock is ahead of the reference."""
+        """Return how many seconds `clock` is ahead of the reference clock around `near_s`."""
         pairs = self._leads.get(clock, [])
         first = max(0, bisect(pairs, (near_s, 0.0)) - NEAREST)
         nearest = sorted(pairs[first : first + 2 * NEAREST], key=lambda pair: abs(pair[0] - near_s))
@@ -86,7 +89,7 @@ class Clocks:
         return zone_s if abs(lead_s - zone_s) < LEAST_S else lead_s
 
     def is_compared(self, node: str) -> bool:
-        """Return whether a node has the reference, or shares a message with another log."""
+        """Return whether the clock of `node` is the reference, or was compared with another one."""
         return any(
             clock.node == node and (pairs or clock == self.reference)
             for clock, pairs in self._leads.items()

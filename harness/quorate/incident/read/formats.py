@@ -91,7 +91,10 @@ class Reader:
         self._width = self._terminal_width(head[: 2**14].split("\n"))
 
     def lines(self, text: str, number: int = 1) -> Iterator[Line]:
-        """Yield the messages. A line may name no node."""
+        """Yield the parsed log lines of `text`, whose first row has `number`.
+
+        A line may name no node.
+        """
         at_s = 0.0
         waiting: list[Line] = []
         for entry in self.entries(text, number):
@@ -110,7 +113,7 @@ class Reader:
             yield from (line._replace(at_s=at_s) for line in waiting)
 
     def entries(self, text: str, first: int = 1) -> Iterator[Entry]:
-        """Yield what may be a message."""
+        """Yield each possible message in `text`, unparsed, with its wrapped rows joined."""
         last, room, before = None, 0, ""
         for number, row in enumerate(text.split("\n"), first):
             stamp = stamp_of(row) if row else None
@@ -129,14 +132,17 @@ class Reader:
             yield last
 
     def mark(self, row: str) -> str:
-        """Return m for a message, x for one that is not understood, c for other text, or a dot."""
+        """Classify `row`: "m" a message, "x" one not understood, "c" other text, "." the rest."""
         stamp = stamp_of(row)
         if self._begins(row, stamp):
             return "m" if not stamp or self._fields(row, stamp) else "x"
         return "x" if LOST.match(row) else "c" if _continues(row) else "."
 
     def style(self, text: str) -> str:
-        """Return how the log writes its times. Logs of one node and one style have one clock."""
+        """Return the style of the timestamps in `text`, such as "zone" or "uptime".
+
+        Logs of one node and one style have one clock.
+        """
         for _, row, stamp in self.entries(text):
             if stamp and self._fields(row, stamp):
                 syslog = OF_SYSLOG.match(row, stamp.end())
@@ -145,7 +151,7 @@ class Reader:
         return "untimed" if self._is_untimed else "zone"
 
     def dated_s(self, text: str) -> list[float]:
-        """Return the times that have a year."""
+        """Return the times of the messages in `text` whose timestamps have a year."""
         entries = self.entries(text)
         dated = (
             entry.text
@@ -155,7 +161,7 @@ class Reader:
         return [line.at_s for line in self.lines("\n".join(dated)) if line.at_s > DATED_S]
 
     def shown(self, text: str) -> str:
-        """Return the first message as people read it: joined, and without marks of quotation."""
+        """Return the first message of `text` for display: joined, and without quotation marks."""
         entry = next(self.entries(text), None)
         row = entry.text if entry and entry.number == 1 else text.partition("\n")[0]
         if row.startswith('{"') and (line := next(self.lines(row), None)):
@@ -163,7 +169,10 @@ class Reader:
         return DETAILS.sub("", row[:LONGEST]).lstrip('>|`#" \t').replace("\t", " ").rstrip()
 
     def _begins(self, row: str, stamp: re.Match[str] | None) -> str:
-        """Return whether a message begins here, and whether the next row can continue it."""
+        """Return "wraps" or "ends" if a message begins in `row`, and otherwise "".
+
+        With "wraps", the next row can continue the message.
+        """
         if stamp:
             if stamp["year"] and not self._fields(row, stamp):  # a date within a wrapped message
                 return ""
@@ -192,7 +201,7 @@ class Reader:
         return Line(at_s, node, program, *message(program, text, level), place)
 
     def _fields(self, row: str, stamp: re.Match[str] | None) -> tuple[str, str, str] | None:
-        """Return the node, the program and the text."""
+        """Parse `row` into its node, program and text; None if it has no known format."""
         if not stamp:
             if self._vm_of_log and (match := OF_QEMU.match(row, 0, LONGEST)):
                 return "", "qemu", match["text"]

@@ -68,7 +68,7 @@ class Log:
         """Bytes that `between` has read."""
 
     def rename(self, names: dict[str, str]) -> None:
-        """Call some hosts by other names."""
+        """Rename the hosts of this log. `names` maps each old name to its new one."""
         self._names |= names
         self.hosts = dict.fromkeys(names.get(host, host) for host in self.hosts)
         self.first = self.first._replace(node=names.get(self.first.node, self.first.node))
@@ -76,9 +76,10 @@ class Log:
     def scan(
         self, words: Iterable[bytes], pattern: re.Pattern[bytes], note: Callable[[Line], bool]
     ) -> None:
-        """Note the blocks, and give `note` the lines with a word or the pattern, unnumbered.
+        """Index the log's blocks, and call `note` for each line with `words` or `pattern`.
 
-        If it has no use for a line, it does not get the repetitions of that line.
+        The lines that it gets are unnumbered. If it has no use for a line, it does not get the
+        repetitions of that line.
         """
         offset, number, useless = 0, 1, set[bytes]()
         with self._path.open("rb") as stream:
@@ -108,7 +109,7 @@ class Log:
     def between(
         self, from_s: float, until_s: float, is_dull: Callable[[Line], bool]
     ) -> Iterator[Line]:
-        """Yield the lines of a period, but for the dull ones.
+        """Yield the lines from `from_s` to `until_s` for which `is_dull` is false.
 
         After a dull line, those that differ from it only in their digits are not even parsed.
         """
@@ -135,14 +136,17 @@ class Log:
 
     @cached_property
     def spread(self) -> list[Line]:
-        """Lines from all parts of the log, which show what is usual. A short log gives all."""
+        """A sample of lines from all parts of the log, which shows what is usual.
+
+        A short log gives all.
+        """
         with self._path.open("rb") as stream:
             parts = range(0, self.size, max(SAMPLE, self.size // PARTS))
             data = b"".join(os.pread(stream.fileno(), SAMPLE, at) for at in parts)
         return [*self._lines(data)]
 
     def text(self, number: int) -> str:
-        """Return the message in a line, as the log has it."""
+        """Return the message that begins in line `number` of the log, for display."""
         if not (before := bisect(self.blocks, number, key=lambda block: block.line)):
             return ""
         block = self.blocks[before - 1]
@@ -162,7 +166,10 @@ class Log:
             self.first_lost = Place(self.name, number + rest.index("x"))
 
     def _own_node(self) -> str:
-        """Return the node whose operations it has. Only a log without a host is read far."""
+        """Return the node of most operation results in this log, or "".
+
+        Only a log without a host is read far.
+        """
         with self._path.open("rb") as stream:
             while data := stream.read(HEAD):
                 if commonest := Counter(map(b"".join, RESULT.findall(data))).most_common(1):
@@ -172,12 +179,13 @@ class Log:
         return ""
 
     def _read(self, block: Block) -> bytes:
+        """Return the bytes of `block`, up to the end of its last line."""
         with self._path.open("rb") as stream:
             stream.seek(block.offset)
             return stream.read(BLOCK) + stream.readline(BLOCK)
 
     def _sample(self, data: bytes, number: int) -> list[Line]:
-        """Return the lines whose times stand for a block."""
+        """Return a sample of the lines in the block `data`, to tell which time it covers."""
         if self.size <= BLOCK or self.style == "untimed":
             return [*self._lines(data, number)]
         begins = {
@@ -187,7 +195,10 @@ class Log:
         return [*islice(self._lines(data[:SAMPLE]), 1), *filter(None, spread)]
 
     def _message_at(self, data: bytes, begin: int, number: int) -> Line | None:
-        """Return the message that has a row. In a mail, it may have several."""
+        """Return the message that includes the row at offset `begin` of `data`, or None.
+
+        In a mail, a message may have several rows.
+        """
         end = data.find(b"\n", begin) + 1 or len(data)
         if not data.startswith(data[begin : begin + 6], end):
             end = data.find(b"\n", end + 200) + 1 or len(data)
@@ -199,14 +210,17 @@ class Log:
         return None
 
     def _lines(self, data: bytes, number: int = 1) -> Iterator[Line]:
-        """Yield the lines in `data`. One without a host gets none: it is of the one before."""
+        """Yield the parsed lines in `data`, with their hosts renamed.
+
+        A line without a host gets none here: it is of the same host as the line before.
+        """
         for line in self._reader.lines(decode_log(data), number):
             name = line.node and self._names.get(line.node)
             yield line._replace(node=name) if name else line
 
 
 def _gist(data: bytes, begin: int) -> bytes:
-    """Return a row without its time and its process id, or nothing if it may be wrapped."""
+    """Return the row at `begin` in `data` without time and process id; empty if it may wrap."""
     end = data.find(b"\n", begin)
     if end < 0 or not data.startswith(data[begin : begin + 6], end + 1):
         return b""

@@ -64,7 +64,10 @@ class Periods:
         self.is_small = sum(log.size for log in self.used) <= SMALL
 
     def _note(self, style: str, line: Line) -> bool:
-        """Note a line of the quick pass. Return whether a repetition of it can matter."""
+        """Index `line` during the first scan, and return whether its repetitions can matter.
+
+        The index has clocks, boots, ends of nodes, and the minutes with signs of trouble.
+        """
         clock = Clock(short(line.node), style)
         is_shared = self.clocks.note(clock, line)
         kind = fact.kind if (fact := fact_of(line)) else Kind.ERROR
@@ -99,7 +102,10 @@ class Periods:
         ]
 
     def between(self, from_s: float, until_s: float) -> list[tuple[float, float]]:
-        """Return the periods around the signs between two moments. Small logs are one period."""
+        """Return the periods with signs of trouble between `from_s` and `until_s`.
+
+        Small logs are one period.
+        """
         if self.is_small:
             return [(min(self._times_s()) - DAY_S, max(self._times_s()) + DAY_S)]
         periods: list[tuple[float, float]] = []
@@ -114,7 +120,10 @@ class Periods:
         return periods
 
     def lines(self, from_s: float, until_s: float) -> list[Line]:
-        """Return the lines of a period that can matter, and the ends and boots around it."""
+        """Return the useful lines from `from_s` to `until_s`, and the nodes' nearby boots.
+
+        The last line of a node that went down before the period is included.
+        """
         useful: list[Line] = []
         files: dict[int, str] = {}
         wanted = (
@@ -137,7 +146,7 @@ class Periods:
         return [*ends, *useful, *{boot.node: boot for boot in later}.values()]
 
     def whole_logs(self, from_s: float, until_s: float) -> tuple[list[Line], list[Line]]:
-        """Return as `near`, for a period of any length: only the first few lines of each shape."""
+        """Return the first few lines of each shape in a long period, and a sample of all logs."""
         times_s = self._times_s()
         period = max(from_s, min(times_s) - DAY_S), min(until_s + 1, max(times_s) + DAY_S)
         return self.near(*period, is_long=True)
@@ -145,11 +154,15 @@ class Periods:
     def near(
         self, from_s: float, until_s: float, *, is_long: bool = False
     ) -> tuple[list[Line], list[Line]]:
-        """Return a period's lines of any kind, and others from the same logs. Floods are cut."""
+        """Return the lines from `from_s` to `until_s`, and a sample of usual lines of the logs.
+
+        Floods of like lines are cut.
+        """
         near, usual, counts = list[Line](), list[Line](), Counter[object]()
         most = MOST_LINES if is_long else MOST_LINES // 10
 
         def is_dull(line: Line) -> bool:
+            """Count `line`, and return whether enough lines like it have been kept already."""
             is_crowded = is_long and len(counts) > most // MOST_ALIKE
             if is_crowded and line.program != "kernel" and not may_tell(line):
                 return True
@@ -168,7 +181,7 @@ class Periods:
         return near, usual
 
     def _last_line_before_silence(self, node: str, at_s: float) -> Line | None:
-        """Return the line by which a node had gone down, if it was silent until a moment."""
+        """Return the line with which `node` went down, if it then stayed silent until `at_s`."""
         ends = (
             line._replace(at_s=line.at_s - self.clocks.lead_s(clock, line.at_s))
             for clock, line in self._ends.get(node, ())
@@ -190,6 +203,7 @@ class Periods:
 
         @cache
         def lead_s(node: str, hour: float) -> float:
+            """Return how far the clock of `node` in this log is ahead in the middle of `hour`."""
             return self.clocks.lead_s(Clock(short(node), log.style), (hour + 0.5) * HOUR_S)
 
         leads_s = [lead_s(name, at_s // HOUR_S) for name in log.nodes for at_s in (from_s, until_s)]
@@ -212,7 +226,10 @@ class Sieve:
         self._counts = Counter[tuple[str, str, float]]()
 
     def is_dull(self, line: Line) -> bool:
-        """Return whether a line is of no use. The first ones of a minute show that a node runs."""
+        """Count `line`, and return whether the search for causes can do without it.
+
+        The first lines of each minute are kept, because they show that a node runs.
+        """
         if fact_of(line) or (line.program.startswith(STACK) and NUMBERED.search(line.text)):
             return False
         tells = may_tell(line)

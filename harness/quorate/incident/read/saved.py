@@ -32,7 +32,7 @@ def decode_log(data: bytes) -> str:
 
 
 def restore_saved_log(head: bytes, rest: Iterable[bytes]) -> Iterator[bytes] | None:
-    """Return a file in the form that can be searched as bytes, or None if it has that form.
+    """Return the log in `head` and `rest` as plain UTF-8 lines; None if it is that already.
 
     Its lines keep their numbers, unless they were run together.
     """

@@ -69,21 +69,24 @@ class Calendar:
         return float(stamp["uptime"]) + (previous_s if stamp["later"] else 0)
 
     def converted(self, at_s: float, zone_s: int) -> float:
-        """Return the time of another zone's wall clock in this one."""
+        """Convert `at_s` from the zone with the offset `zone_s` to the zone of this calendar."""
         if self.zone_s is None:
             self.zone_s = zone_s
         return at_s - zone_s + self.zone_s
 
 
 def time_of_day_s(text: str, previous_s: float) -> float:
-    """Return a time without a date. One that is far earlier than the last is of the next day."""
+    """Return the seconds of the undated time `text`, which follows the time `previous_s`.
+
+    A time that is far earlier than the previous one is of the next day.
+    """
     hour, minute, second = map(float, text.split(":"))
     at_s = UNTIMED_S + hour * 3600 + minute * 60 + second
     return at_s + 86400 * max(0, round((previous_s - at_s) / 86400))
 
 
 def moment(at_s: float) -> str:
-    """Return a time as syslog writes it, or as dmesg does, or nothing if its log has none."""
+    """Format `at_s` as a syslog time or as an uptime; "" if its log has no times."""
     if at_s > DATED_S:
         return strftime("%b %d %H:%M:%S", gmtime(at_s))
     return f"uptime {at_s:.0f} s" if at_s < UNTIMED_S / 2 else ""
@@ -96,7 +99,7 @@ def stamp_of(text: str) -> re.Match[str] | None:
 
 
 def style_of(stamp: re.Match[str]) -> str:
-    """Return what a time states: its zone, its year, only its day, or only the uptime."""
+    """Return how complete the timestamp `stamp` is: "zone", "year", "day" or "uptime"."""
     if stamp["uptime"]:
         return "uptime"
     if stamp["zone"] or stamp["epoch"]:

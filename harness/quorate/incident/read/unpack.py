@@ -88,9 +88,11 @@ class Unpacked:
         self._walk.through(path)
 
     def _leave_out(self, name: str, _reason: str) -> None:
+        """List the file `name` among those that are not read."""
         self.others.append(OtherFile(name.removeprefix(self._archive)))
 
     def _visit(self, file: FoundFile) -> None:
+        """Take `file` as an input of the scheduler, a configuration, a log or another file."""
         name = file.name.removeprefix(self._archive)
         plain = file.path if file.path and file.path.is_file() else None
         if file.is_special or ASIDE.search(file.inner):
@@ -111,6 +113,7 @@ class Unpacked:
             self._seen.add(plain.resolve())
 
     def _text(self, name: str, chunks: Iterator[bytes], at_s: float, path: Path | None) -> None:
+        """Keep the text in `chunks` as a log, visit its parts if it is a mail, or else list it."""
         head = b""
         with self._walk.noting_damage(name):  # of a file that is cut off, the beginning is of use
             for chunk in islice(chunks, HEAD // 2**15):
@@ -132,13 +135,17 @@ class Unpacked:
                 self.others.append(_other(name, head))
 
     def _copy(self, name: str, chunks: Iterable[bytes]) -> Path:
+        """Write `chunks`, the content of the file `name`, to a scratch file and return its path."""
         with (path := next(self._copies)).open("wb") as copy, self._walk.noting_damage(name):
             copy.writelines(chunks)
         return path
 
 
 def _is_log(name: str, head: str) -> bool:
-    """Many programs log times. Without a host's name, only those of a cluster count."""
+    """Return whether the file `name`, which begins with `head`, is a log worth reading.
+
+    Many programs log times. Without a host's name, only the lines of a cluster count.
+    """
     if not re.search(r"\d[:.]\d\d|\]: |kernel: |drbd.*: |REALTIME", head):
         return False
     lines = [*islice(Reader(name, head, Calendar(time.time())).lines(head), 200)]
@@ -148,6 +155,7 @@ def _is_log(name: str, head: str) -> bool:
 
 
 def _other(name: str, head: bytes) -> OtherFile:
+    """Describe the file `name`, which was not read as a log, with a sample line from `head`."""
     text = saved.decode_log(head[: 2**16])
     if re.search("[\x01-\x08\x0e-\x1a]", text[:1000]):
         return OtherFile(name)
@@ -160,6 +168,6 @@ def _other(name: str, head: bytes) -> OtherFile:
 
 
 def _chunks(stream: IO[bytes]) -> Iterator[bytes]:
-    """Yield whole lines, as far as they are of a usual length."""
+    """Yield `stream` in chunks that end with a whole line, unless that line is very long."""
     while chunk := stream.read(2**15):
         yield chunk + stream.readline(2**12)

@@ -27,7 +27,7 @@ GONE = re.compile(r"(?i)not running|is down|stopped|shut off|dead|killed|paused|
 def cause_behind(
     evidence: Evidence, failure: Fact, line: Line | None, period: tuple[float, float]
 ) -> Chain:
-    """Return the cause of a failure and of its own words, which are in `line`."""
+    """Return the deeper cause of the operation's `failure`, whose error message is `line`."""
     if evidence.is_fence_device(failure):
         return Chain()
     words_of_failure = f"{line.text if line else ''} {failure.detail}"
@@ -49,7 +49,7 @@ def _trouble_of_node(
     *,
     has_words: bool,
 ) -> Chain:
-    """Return the trouble of the node that fits what was said about `failure`."""
+    """Return a chain for trouble on the node of `failure` that fits the `words_of_failure`."""
     node, from_s, at_s = failure.node, period[0], failure.at_s
     if failure.is_timeout:
         return why_frozen(evidence, node, at_s) or deepest_complaint(

@@ -57,7 +57,7 @@ def _is_ordered(evidence: Evidence, fact: Fact) -> bool:
 
 
 def why_silently_failed(evidence: Evidence, failure: Fact) -> Chain:
-    """Return what the node shows about a failed operation of a VM, if its agent gave no reason."""
+    """Return why the VM's operation in `failure` failed, if its agent gave no reason."""
     node, at_s = failure.node, failure.at_s
     near = evidence.lines(node, at_s - NOTICE_S, at_s + NOTICE_S)
     if not any(line.program == f"VirtualDomain({failure.resource})" for line in near):

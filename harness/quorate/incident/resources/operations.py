@@ -84,7 +84,10 @@ def why_failed(evidence: Evidence, failure: Fact) -> Chain:
 
 
 def why_barred(evidence: Evidence, bar: Fact, name: str, until_s: float) -> Chain:
-    """Return the chain of a failure that still counts. It may be far older than the logs."""
+    """Return why a past failure still bars resource `name`, as the fact `bar` reports.
+
+    It may be far older than the logs.
+    """
     earlier = failures(evidence, -inf, until_s, resource=name)
     earlier = [failure for failure in earlier if bar.detail or failure.node == bar.node]
     cause = why_failed(evidence, earlier[-1]) if earlier else not_found("the log of that failure")
@@ -94,7 +97,10 @@ def why_barred(evidence: Evidence, bar: Fact, name: str, until_s: float) -> Chai
 
 
 def _stopped_before(evidence: Evidence, failure: Fact) -> Chain:
-    """Return the stop behind which a monitor has waited. A new DC does not know of that stop."""
+    """Return a chain if the monitor of `failure` was ordered while its resource was stopping.
+
+    A new DC does not know of that stop.
+    """
     name, node, at_s = failure.resource, failure.node, failure.at_s
     same = {"node": node, "resource": name}
     if not (asked := evidence.all(Kind.BEGUN, -inf, at_s, **same)) or failure.action != "monitor":
@@ -107,7 +113,7 @@ def _stopped_before(evidence: Evidence, failure: Fact) -> Chain:
 
 
 def _worker_complaint(evidence: Evidence, failure: Fact) -> Line | None:
-    """Return what libvirt or a unit complained of, where nothing tells a resource's agent."""
+    """Return the complaint of libvirt or a systemd unit at `failure`, if its agent is unknown."""
     if words.is_agent_known(evidence, failure) or evidence.is_fence_device(failure):
         return None
     at_s, is_monitor = failure.at_s, failure.action == "monitor"
@@ -152,6 +158,7 @@ def _timeout_s(evidence: Evidence, failure: Fact) -> float:
 
 
 def _timeout_suffix(evidence: Evidence, failure: Fact) -> str:
+    """Return ` after 20 s` with the timeout of `failure`, or "" if that is not known."""
     return f" after {timeout_s:g} s" if (timeout_s := _timeout_s(evidence, failure)) else ""
 
 
@@ -191,7 +198,10 @@ def _operation_period(evidence: Evidence, result: Fact) -> tuple[float, float]:
 
 
 def _most_telling_line(evidence: Evidence, failure: Fact) -> Line | None:
-    """Return the most telling line. What also came with a success explains no failure."""
+    """Return the log line that best explains `failure`, or None.
+
+    A line that also came with a success explains no failure.
+    """
     from_s, until_s = _operation_period(evidence, failure)
     same = {"resource": failure.resource, "action": failure.action}
     successes = evidence.all(Kind.SUCCEEDED, -inf, from_s, **same)[-1:]

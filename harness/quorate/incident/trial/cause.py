@@ -47,20 +47,26 @@ class Inquiry:
     """The nodes with what they had loaded."""
 
     def corrected(self, at: Recovery) -> Recovery:
-        """Return the step by Pacemaker's word: a group may be up only in part."""
+        """Return `at` with the step "start" instead of "answer" if Pacemaker has the guest down.
+
+        A group may be up only in part.
+        """
         resource = self.record.topology.guests[at.guest].resource
         all_outcomes = outcomes(self.evidence, self.record.settled_s, self.record.end_s)
         is_down = any(outcome.is_down and outcome.resource == resource for outcome in all_outcomes)
         return replace(at, step="start") if at.step == "answer" and is_down else at
 
     def shows(self, at: Recovery) -> bool:
-        """Return False for "not detected" if the scheduler did react, or no journal was read."""
+        """Return whether the logs support the step at which the recovery `at` is said to stop.
+
+        "Not detected" has no support if the scheduler did react, or if no journal was read.
+        """
         resource = self.record.topology.guests[at.guest].resource
         plans = self.evidence.all(Kind.PLANNED, self.record.settled_s, resource=resource)
         return at.step != "detection" or bool(self.record.of(JournalLine) and not plans)
 
     def of_outage(self, at: Recovery) -> Chain:
-        """Return why a guest never came back."""
+        """Return why the guest whose recovery stopped `at` a step never came back."""
         if at.step == "answer":
             return (
                 self.diagnosed(at.guest, at.node)
@@ -89,7 +95,7 @@ class Inquiry:
         )
 
     def overriding(self, broken: Finding, test: Path) -> Chain:
-        """Return a cause that accounts for `broken` in whichever step the recovery was."""
+        """Return a cause of `broken` that holds whichever step the recovery had reached."""
         return (
             self._lack_of_memory(broken)
             or lack_of_resources(self.record, broken, self.evidence, test)
@@ -98,7 +104,7 @@ class Inquiry:
         )
 
     def _lack_of_memory(self, broken: Finding) -> Chain:
-        """Return that a node's VMs did not fit into its memory, unless a fault has taken that."""
+        """Return a chain if a node's VMs did not fit into its memory, and no fault took that."""
         record, may_follow = self.record, broken.is_of("unended", "limit", "expected", "I9", "I11")
         if not may_follow or any("memory" in str(fault.form) for fault in record.faults):
             return Chain()
@@ -112,7 +118,7 @@ class Inquiry:
         return Chain()
 
     def _start_delay(self, broken: Finding) -> Chain:
-        """Return a start-delay that is as long as a recovery was late, or longer."""
+        """Return a chain if a `start-delay` accounts for all the time by which `broken` is late."""
         guest = self.record.topology.guests.get(guest_of(broken.subject))
         is_late = broken.is_of("limit.reads", "limit.writes", "limit.echoes", "limit.phase")
         site, excess_s = self.evidence.inputs.present, (broken.value or 0) - (broken.limit or 0)
@@ -130,14 +136,14 @@ class Inquiry:
         return Chain()
 
     def of_stay(self, stay: Stay) -> Chain:
-        """Return why a guest did not follow a move or a standby."""
+        """Return why the guest of `stay` remained on its node despite a move or a standby."""
         record, guest = self.record, self.record.topology.guests[stay.guest]
         nodes = [stay.destination] if stay.destination else [*{*guest.nodes} - {stay.node}]
         period, ours = (record.settled_s, record.end_s), partial(settings_that_are_no_cause, record)
         return why_kept(self.evidence, guest.resource, sorted(nodes) or guest.nodes, period, ours)
 
     def new_before(self, cause: Chain, broken: Finding) -> list[str]:
-        """Return the rare lines before a cause, or else before the promise was broken."""
+        """Return the rare log lines before `cause` as text, or else those before `broken`."""
         evidence, record = self.evidence, self.record
         zero_s = record.faults[0].at_s if record.faults else record.settled_s
         kinds = STOPS if broken.is_of("unended", "expected") else ()
@@ -157,7 +163,7 @@ class Inquiry:
 
     @cached_property
     def _last_words(self) -> dict[str, Line]:
-        """The last line of each Pacemaker that has ended for good."""
+        """The last log line of pacemakerd by node, where that says that it stays down."""
         last = {
             line.node: line
             for node in self.record.topology.nodes
@@ -167,14 +173,14 @@ class Inquiry:
         return {node: line for node, line in last.items() if "staying down" in line.text}
 
     def diagnosed(self, subject: str, node: str | None = None) -> Chain:
-        """Return what was found on the nodes about a guest or a node, while the failure lasted."""
+        """Return the cause that the test diagnosed on the nodes for the guest or node `subject`."""
         for diagnosis in self.record.of(Diagnosed):
             if diagnosis.cause and diagnosis.subject == subject and node in (None, diagnosis.node):
                 return configured(diagnosis.cause, RECORD, diagnosis.fix)
         return Chain()
 
     def of_delay(self, delay: Delay) -> Chain:
-        """Return why a step took too long."""
+        """Return why the recovery step of `delay` took too long."""
         evidence, from_s, at = self.evidence, self.record.settled_s, delay.at
         if at.step == "fencing" and (done := evidence.first(Kind.FENCED, from_s, node=at.node)):
             return why_late(evidence, done, from_s)
@@ -194,7 +200,7 @@ class Inquiry:
         return self._gravest_chain_about(at.guest)
 
     def of_promise(self, broken: Finding) -> Chain:
-        """Return why any other promise was broken."""
+        """Return the cause of `broken`, a promise that is about neither an outage nor a delay."""
         topology = self.record.topology
         subject = broken.subject if broken.subject in topology.nodes else guest_of(broken.subject)
         if cause := next(filter(None, self._mistakes.causes(broken, subject)), None):
@@ -212,10 +218,11 @@ class Inquiry:
 
     @cached_property
     def _mistakes(self) -> Mistakes:
+        """The helper that finds the mistakes in the configuration behind a broken promise."""
         return Mistakes(self.record, self.evidence, self.running)
 
     def _gravest_chain_about(self, subject: str) -> Chain:
-        """Return the gravest chain that begins with a node, or with what a guest needs."""
+        """Return the gravest chain about the node `subject`, or about what that guest needs."""
         nodes, resources = {subject}, set[str]()
         if guest := self.record.topology.guests.get(subject):
             needed = needed_by(self.evidence.inputs.present, guest.resource)
@@ -228,7 +235,7 @@ class Inquiry:
 
     @cached_property
     def _chains(self) -> list[Chain]:
-        """What went wrong until each fault was reverted, and until the end; not what it intends."""
+        """The chains of unintended trouble, up to the last fault's lift and up to the end."""
         record = self.record
         ends_s = [*filter(None, map(record.lifted_s, record.faults[-1:])), record.end_s]
         all_chains = (
@@ -240,7 +247,7 @@ class Inquiry:
         return [chain for chain in unintended if chain.cause or chain.fix]
 
     def _bridge_delay(self, at: Recovery) -> Chain:
-        """Return that STP on the bridge of the guest's new node has delayed its answer."""
+        """Return a chain if STP on the bridge of the guest's new node has delayed its answer."""
         waits = [
             line
             for line in self._mistakes.logs("entered listening state", "")
@@ -250,7 +257,7 @@ class Inquiry:
         return words.quote_as_cause(self.evidence, waits[0], fix) if waits else Chain()
 
     def _trouble_or_console(self, at: Recovery) -> Chain:
-        """Return the trouble of a guest that does not answer, or else its console's last line."""
+        """Return why the guest of `at` does not answer, or else point to its log and console."""
         lines = console_lines(self.record, at.node, at.guest)
         texts = [text.strip() for text in lines if text.strip()]
         ending = f'; its console ends with "{texts[-1]}"' if texts else ""

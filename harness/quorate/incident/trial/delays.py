@@ -78,7 +78,7 @@ def _default_membership_s(timers: Timers) -> float:
 
 
 def why_detected_late(record: Record, evidence: Evidence, loaded: Site, took_s: float) -> Chain:
-    """Return the timers that account for a detection of `took_s`, if they do.
+    """Return a chain if Corosync's timers account for the `took_s` until a loss was detected.
 
     `loaded` has the values with which Corosync ran.
     """
@@ -104,7 +104,7 @@ def why_detected_late(record: Record, evidence: Evidence, loaded: Site, took_s: 
 
 
 def moved_back(record: Record, evidence: Evidence, guest: str) -> Chain:
-    """Return that a node came back so soon that it got the primary again before `guest` started."""
+    """Return a chain if a returning node got the primary back before `guest` had started."""
     from_s = record.faults[0].at_s if record.faults else record.settled_s
     starts_s = [span.first_s for span in running(record, guest) if span.first_s > from_s]
     victims = {node for fault in record.faults for node in fault.victims}

@@ -171,7 +171,7 @@ def _by_evidence(judged: Judgement, record: Record, test: Path, evidence: Eviden
 def _effect_and_cause(
     judged: Judgement, inquiry: Inquiry, lead: Finding, unmet: Unmet | None
 ) -> tuple[Effect, Chain]:
-    """Return what went wrong, and the evidence's answer to the question that this puts."""
+    """Return the effect behind the finding `lead`, and the chain of its cause."""
     record = inquiry.record
     if unmet and unmet.waited_s is not None:
         for node in record.topology.nodes:
@@ -218,6 +218,7 @@ def _why_wait_ended(judged: Judgement, record: Record) -> str:
 
 
 def _failing(judged: Judgement) -> list[Breach]:
+    """Return the breaches in `judged` that fail the test."""
     return [breach for breach in judged.breaches if breach.verdict is Verdict.FAIL]
 
 

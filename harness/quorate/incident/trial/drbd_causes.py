@@ -31,7 +31,7 @@ INSTALL_HANDLER = "Install the script of `quorate fence-peer` there, and make it
 
 
 def failed_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
-    """Return that DRBD's fence-peer handler was not found (127), or is not executable (126)."""
+    """Return a chain if DRBD's fence-peer handler was not found (127) or not executable (126)."""
     name = f"drbd {record.topology.guests[guest].volume}: "
     for line in first_lines(record, evidence, "fence-peer helper broken, returned 12[67]$", name):
         text = f"DRBD's fence-peer handler on {line.node} ended with {line.text.split()[-1]}"
@@ -40,7 +40,7 @@ def failed_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
 
 
 def untrue_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
-    """Return that DRBD's fence-peer handler has reported a fencing that had not happened."""
+    """Return a chain if DRBD's fence-peer handler reported a fencing that had not happened."""
     known = record.topology.guests[guest]
     name = f"drbd {known.volume}: "
     for line in first_lines(record, evidence, "fence-peer helper returned 7", name):
@@ -59,7 +59,7 @@ def untrue_handler(record: Record, evidence: Evidence, guest: str) -> Chain:
 def writes_wait_for_fencing(
     record: Record, evidence: Evidence, broken: Finding, guest: str
 ) -> Chain:
-    """Return that DRBD held a guest's writes for a fencing that was late, or has failed."""
+    """Return a chain if DRBD held the writes of `guest` for a late or failed fencing."""
     from_s, until_s = broken.from_s or 0, broken.until_s or 0
     volume = re.escape(record.topology.guests[guest].volume)
     holds = first_lines(record, evidence, rf"drbd {volume}[:/ ].*({HOLDS_WRITES})", "")
@@ -75,7 +75,7 @@ def writes_wait_for_fencing(
 
 
 def early_promotion(record: Record, evidence: Evidence) -> Chain:
-    """Return that DRBD refused a promotion, and took the next try."""
+    """Return a chain if DRBD refused a promotion, and accepted a later one."""
     refused = first_lines(record, evidence, "Refusing to be Primary", "")
     took = first_lines(record, evidence, "-> Primary", "")
     timers = record.topology.timers
@@ -91,12 +91,16 @@ def early_promotion(record: Record, evidence: Evidence) -> Chain:
 
 
 def early_start(record: Record, evidence: Evidence, at: Recovery) -> Chain:
-    """Return that a VM booted while DRBD waited for its dead peer, as two primaries allow."""
+    """Return a chain if a VM booted while DRBD waited for its dead peer.
+
+    Two primaries allow that.
+    """
     topology = record.topology
     guest, timers = topology.guests[at.guest], topology.timers
     starts_s = [span.first_s for span in running(record, at.guest) if span.node == at.node]
 
     def drbd_lines(pattern: str) -> list[Line]:
+        """Return the first line with `pattern` about the guest's volume on its new node, if any."""
         lines = first_lines(record, evidence, pattern, f"drbd {guest.volume}: ")
         return [line for line in lines if line.node == at.node]
 
@@ -115,7 +119,7 @@ def early_start(record: Record, evidence: Evidence, at: Recovery) -> Chain:
 
 
 def first_lines(record: Record, evidence: Evidence, pattern: str, name: str) -> list[Line]:
-    """Return the first line of each node's log that has a pattern and a name."""
+    """Return the first line of each node's log that matches `pattern` and contains `name`."""
     firsts = []
     for node in record.topology.nodes:
         for line in evidence.lines(node):

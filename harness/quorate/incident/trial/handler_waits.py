@@ -66,7 +66,7 @@ def _handler_calls(
 
 
 def _why_unnoticed(evidence: Evidence, fenced: Fact, until_s: float) -> Chain:
-    """Return why a handler has not seen a fencing."""
+    """Return why DRBD's fence-peer handler has not noticed the fencing `fenced`."""
     site = evidence.inputs.present
     links = [*replication.links(site)] if site else []
     if site and any(replication.misreads_cib(site, link) for link in links):

@@ -103,7 +103,7 @@ def _without_search_for(fault: FaultInjecting, cause: Chain) -> Chain:
 
 
 def lack_of_resources(record: Record, broken: Finding, evidence: Evidence, test: Path) -> Chain:
-    """Return what gave up on a node whose CPUs or memory the test has taken."""
+    """Return a chain if the test's load on a node's CPUs or memory has caused `broken`."""
     loads = [*filter(is_load, faults_behind(record, broken))]
     is_other_alarm = broken.is_of("I9") and broken.facts.get("alarm") not in ALARMS
     if not loads or not broken.is_of(*BY_LACK) or is_other_alarm:
@@ -150,6 +150,7 @@ def _lack_of_cpu(node: str, settings: str) -> Chain:
 
 
 def _vms_slowed_by_load(node: str) -> Chain:
+    """Return the chain of VMs that had to share the CPUs of `node` with the test's load."""
     fix = f"Let VMs come before services: on each node, type `{VMS_FIRST}`, or a lower weight."
     return configured(f"the VMs and their storage shared the CPUs of {node} with it", RECORD, fix)
 

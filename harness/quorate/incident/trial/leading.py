@@ -19,6 +19,7 @@ def leading_finding(judged: Judgement, record: Record | None) -> Finding:
     a_node_hangs = record is not None and any(hangs(record, node) for node in record.topology.nodes)
 
     def rank(finding: Finding) -> int:
+        """Return the place of `finding` in `GRAVEST_FIRST`, where 0 is the gravest."""
         if finding.is_of("expected"):
             if a_node_hangs:  # no condition about such a node holds
                 return LAST

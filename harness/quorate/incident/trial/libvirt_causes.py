@@ -32,7 +32,7 @@ def started_by_libvirt(broken: Finding) -> Chain:
 
 
 def destroyed_by_agent(record: Record, evidence: Evidence, guest: str) -> Chain:
-    """Return that VirtualDomain has switched a VM off, after it had asked for a shutdown."""
+    """Return a chain if VirtualDomain switched `guest` off after asking it to shut down."""
     domain = re.escape(record.topology.guests[guest].domain)
     asked, forced = (
         first_lines(record, evidence, rf"Issuing {how} request for domain {domain}\.?$", "")

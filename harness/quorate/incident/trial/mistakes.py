@@ -72,7 +72,10 @@ class Mistakes:
     """The nodes with what they had loaded."""
 
     def causes(self, broken: Finding, subject: str) -> Iterator[Chain]:
-        """Yield the findings of `check` whose consequence the record shows, for this subject."""
+        """Yield each mistake of the configuration that can explain `broken` for `subject`.
+
+        These are findings of `check` whose consequence the record shows. A chain may be empty.
+        """
         if broken.is_of("I1", "I2", "I3"):
             yield self.unfenced()
             yield self._untrue_fencing()
@@ -167,15 +170,15 @@ class Mistakes:
             yield failed_handler(record, evidence, subject)
 
     def logs(self, pattern: str, name: str) -> list[Line]:
-        """Return the first log lines that match the pattern, and have the name."""
+        """Return the first line of each node's log that matches `pattern` and contains `name`."""
         return first_lines(self.record, self.evidence, pattern, name)
 
     def unfenced(self) -> Chain:
-        """Return that fencing is switched off, if it is."""
+        """Return a chain if the cluster went on without fencing after it had lost a node."""
         return fencing_is_off(self.evidence, self.record.end_s)
 
     def _fenced_by_minority(self, broken: Finding) -> Chain:
-        """Return that a node which a fault had cut off was allowed to fence another one."""
+        """Return a chain if a node that a fault had cut off was allowed to fence another one."""
         record, target = self.record, broken.subject
         cut_off = {node for fault in record.faults for node in effects_of(record, fault).leave}
         for asked in self.evidence.all(Kind.FENCE_ASKED, node=target):
@@ -186,7 +189,7 @@ class Mistakes:
         return Chain()
 
     def _dropped_in_short_freeze(self, broken: Finding) -> Chain:
-        """Return that a node was lost in a freeze which Corosync's defaults would outlast."""
+        """Return a chain if a node was lost in a freeze that Corosync's defaults outlast."""
         if not broken.is_of("expected", "limit", "I11"):
             return Chain()
         for fault in self.record.faults:
@@ -202,7 +205,7 @@ class Mistakes:
         return Chain()
 
     def _replica_without_disk(self, broken: Finding) -> Chain:
-        """Return that a guest's replica was started on a node which has none."""
+        """Return a chain if `broken` is the start of a replica on a node that has no disk."""
         for name, guest in self.record.topology.guests.items():
             for failed in self.evidence.all(Kind.FAILED, self.record.settled_s, action="start"):
                 is_astray = failed.resource in guest.resources and failed.node not in guest.nodes
@@ -213,7 +216,7 @@ class Mistakes:
         return Chain()
 
     def _untrue_fencing(self) -> Chain:
-        """Return a fencing that was confirmed, though its target never lost power."""
+        """Return a chain if a fencing was confirmed though its target never lost power."""
         for done in self.evidence.all(Kind.FENCED):
             goes_on = self.evidence.lines(done.node, done.at_s + SLACK_S)
             ends = (self.evidence.all(kind, node=done.node) for kind in (Kind.OFF, Kind.BOOTED))
@@ -223,7 +226,7 @@ class Mistakes:
         return Chain()
 
     def mistake(self, rules: str, guest: str = "") -> Chain:
-        """Return the first of these rules that is broken, for a guest or for anything."""
+        """Return as a chain the first of `rules` that is broken, for `guest` if one is given."""
         known = self.record.topology.guests.get(guest)
         names = (*known.resources, known.volume, known.domain) if known else ()
         return mistake(self.evidence, self.evidence.inputs.present, rules, *names)

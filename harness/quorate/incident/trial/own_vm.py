@@ -53,7 +53,10 @@ def cause_inside_vm(record: Record, judged: Judgement, lead: Finding, outside: C
 
 
 def _missing_sync(record: Record, judged: Judgement, guest: str) -> Chain:
-    """Return that a server does not sync: the user's own, or one whose neighbours lost nothing."""
+    """Return a chain if the lost writes of `guest` point to a server that does not sync.
+
+    That is the user's own server, or one whose neighbours lost nothing.
+    """
     stores = {name: losses for name, losses in judged.losses.items() if isinstance(losses, Losses)}
     losers = [name for name, losses in stores.items() if losses.lost]
     whole = [name for name, losses in stores.items() if guest_of(name) == guest and not losses.lost]
@@ -67,7 +70,7 @@ def _missing_sync(record: Record, judged: Judgement, guest: str) -> Chain:
 
 
 def _lost_its_last(record: Record, store: str, losses: Losses) -> bool:
-    """Return whether a store lacks the last write that it had confirmed before a fault."""
+    """Return whether `losses` has the last write that `store` acknowledged before a fault."""
     writes = writes_to(record, store)
     for fault in record.faults:
         confirmed = [write.number for write in writes if (write.acknowledged_s or inf) < fault.at_s]
@@ -77,7 +80,7 @@ def _lost_its_last(record: Record, store: str, losses: Losses) -> bool:
 
 
 def _ignored_shutdown_s(record: Record, guest: str, domain: str) -> float:
-    """Return for how long Pacemaker waited in vain for a shutdown, or 0."""
+    """Return how many seconds Pacemaker waited in vain for `guest` to shut down, or 0."""
     for asked in (line for line in record.of(JournalLine) if ASKED.format(domain) in line.text):
         changes = (
             change

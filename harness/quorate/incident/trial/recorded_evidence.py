@@ -51,6 +51,7 @@ def _faults(record: Record) -> Iterator[Fact]:
     """Yield each fault for which a node may leave, and each loss of power, as facts."""
 
     def fact(kind: Kind, at_s: float, node: str, text: str = "") -> Fact:
+        """Return a fact of `kind` about `node`, with a log line that stands for the record."""
         return Fact(kind, Line(at_s, node, "quorate", NOTICE, text, RECORD), node, detail=text)
 
     for fault in record.faults:

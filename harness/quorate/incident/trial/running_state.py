@@ -34,7 +34,7 @@ DIFFERENCES = (votes_not_of_nodes, corosync_not_reloaded, drbd_not_adjusted)
 
 
 def votes(test: Path) -> Iterator[Source]:
-    """Yield what Corosync counted on each node."""
+    """Yield each node's report of Corosync's votes, from the status files in the folder `test`."""
     for file in sorted(test.glob("*-status.txt")):
         if section := VOTES.search(file.read_text(errors="replace")):
             yield Source(
@@ -43,7 +43,10 @@ def votes(test: Path) -> Iterator[Source]:
 
 
 def running_site(test: Path, present: Site | None) -> Site:
-    """Return each node with its own files, and with what it had loaded."""
+    """Return the site that the nodes were running, from the files in the folder `test`.
+
+    Each node has its own files, and what it had loaded.
+    """
     files = Files(test.name, present.files.of("cib") if present else [], states=[*votes(test)])
     for kind, name in AS_COLLECTED.items():
         for file in sorted(test.glob(f"*-{kind}.txt")):
@@ -54,14 +57,17 @@ def running_site(test: Path, present: Site | None) -> Site:
 
 
 def differences(site: Site) -> Iterator[tuple[str, str]]:
-    """Yield each broken rule with its first difference."""
+    """Yield the name and the first hit of each rule of `DIFFERENCES` that `site` breaks."""
     for rule in DIFFERENCES:
         with suppress(tools.Failed):
             yield from ((rule.name, hit.text) for hit in rule.hits(site)[:1])
 
 
 def broken_rules(present: Site | None) -> list[str]:
-    """Return the errors and warnings of the configuration, without what a failure has left."""
+    """Return the names of the error and warning rules that the configuration `present` breaks.
+
+    What a failure has left behind does not count.
+    """
     files = present.files.sources if present else []
     sources = [replace(source, text=STATE.sub("", source.text)) for source in files]
     try:

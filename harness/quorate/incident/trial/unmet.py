@@ -88,4 +88,5 @@ def _standby_settings(site: Site, nodes: Collection[str]) -> list[Element]:
 
 
 def _in_place(record: Record) -> Iterator[FaultInjecting]:
+    """Return the faults of `record` that were never lifted."""
     return (fault for fault in record.faults if record.lifted_s(fault) is None)
