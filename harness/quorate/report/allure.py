@@ -54,7 +54,10 @@ Attach = Callable[[str, str, str], model2.Attachment]
 
 
 def enrich(result: model2.TestResult, folder: Path, epoch_ms: EpochMs, attach: Attach) -> None:
-    """Add what the folder of an observed test has. `epoch_ms` converts a time of its record."""
+    """Add the verdict, steps and logs in a test's `folder` to its Allure `result`.
+
+    `epoch_ms` converts a time of its record.
+    """
     try:
         judged, record = read_verdict(folder), read(folder / TIMELINE)
     except NoVerdict, Damaged:
@@ -109,7 +112,7 @@ def _log_attachments(folder: Path, attach: Attach) -> Iterator[model2.Attachment
 
 
 def complete(folder: Path, facts: Mapping[str, str], runs: Overview | None = None) -> None:
-    """Add the categories and the facts of the run to a folder of results."""
+    """Write Allure's categories, settings and the run's `facts` into the results `folder`."""
     _write_unless_foreign(folder / "categories.json", json.dumps(CATEGORIES, indent=1) + "\n")
     _write_settings(folder, runs)
     by_label = {LABELS.get(key, key.replace("_", " ").capitalize()): facts[key] for key in facts}
@@ -165,7 +168,10 @@ def _write_settings(folder: Path, runs: Overview | None) -> None:
 
 
 def _heading(runs: Overview) -> Iterator[str]:
-    """Yield what must stand beside Allure's "100%", which counts only the selected tests."""
+    """Yield the sentences of the Allure report's heading: how many tests ran, and how.
+
+    They must stand beside Allure's "100%", which counts only the selected tests.
+    """
     if any(run.selection.shard for run in runs.runs):  # Allure shows one heading for all shards
         yield "Quorate: report.html says how many tests ran."
     else:

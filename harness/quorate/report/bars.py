@@ -28,12 +28,12 @@ class Lanes:
     """By the name of the lane."""
 
     def percent(self, at_s: float) -> float:
-        """Return the place of a moment in the drawing."""
+        """Return the position of `at_s` on the time axis, in percent of the drawing's width."""
         return round(100 * (at_s - self.from_s) / (self.until_s - self.from_s), 2)
 
     @property
     def ticks_s(self) -> range:
-        """Round moments for the axis."""
+        """The round numbers of seconds at which the time axis has a tick."""
         steps = (digit * 10**power for power in count() for digit in (1, 2, 5))
         step = next(step_s for step_s in steps if step_s * MOST_TICKS >= self.until_s - self.from_s)
         return range(0, int(self.until_s) + 1, step)

@@ -55,6 +55,7 @@ def draw_levels(levels: Sequence[Performance]) -> str:
 
 
 def _points(levels: Sequence[Performance]) -> Iterator[dict[str, Any]]:
+    """Yield chart points for the median and the longest latency of each service in `levels`."""
     for level in levels:
         services = {f"{guest} reads": measured for guest, measured in level.reads.items()}
         services |= {f"{guest} writes": measured for guest, measured in level.writes.items()}

@@ -46,7 +46,10 @@ def brief(test: str, judged: Judgement, folder: Path) -> Iterator[str]:
 
 
 def leading(judged: Judgement, folder: Path) -> list[str]:
-    """Return the lines that stand before all else about a failed test; none for another one."""
+    """Return the opening lines of a failed test's report: what failed, why, and how often.
+
+    A test that has not failed has none.
+    """
     statement = statement_of(folder, judged)
     if not statement:
         return []
@@ -96,7 +99,7 @@ def figures(judged: Judgement) -> Iterator[str]:
 
 
 def remarks(judged: Judgement) -> Iterator[str]:
-    """Yield the lines that follow the figures of a test that is not red."""
+    """Yield the notes on a green test: tolerated breaches, untested parts and new log lines."""
     worst = sorted(judged.tolerated, key=lambda breach: breach.finding.value or 0)
     for text, breach in {explanation(tolerated): tolerated for tolerated in worst}.items():
         yield f"not kept: {promise_not_kept(judged, breach.finding)}"
@@ -111,6 +114,7 @@ def remarks(judged: Judgement) -> Iterator[str]:
 
 
 def _objective_name(limit: Finding) -> str:
+    """Return the name of the objective to which the finding `limit` belongs."""
     return str(limit.facts.get("objective"))
 
 

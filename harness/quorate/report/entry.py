@@ -66,7 +66,7 @@ class Longest(NamedTuple):
 
     @property
     def length(self) -> str:
-        """The seconds, as they are shown beside the limit."""
+        """The outage's seconds as text, with enough decimals to show a missed limit."""
         return beside(self.length_s, self.limit_s)
 
 
@@ -92,7 +92,7 @@ class Entry:
 
     @cached_property
     def recorded(self) -> Recorded:
-        """The summary of its record."""
+        """The summary of this test's record; an empty one if the test was not observed."""
         return summary_of(self.result.folder) if self.is_observed else Recorded()
 
     @property

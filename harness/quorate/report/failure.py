@@ -67,7 +67,10 @@ def statement_of(test: Path, judged: Judgement) -> Statement | None:
 def state(
     judged: Judgement, record: Record, test: Path, schedule: Scheduler | None = None
 ) -> Statement:
-    """Make the statement of a failed test. `test` is the folder with its evidence."""
+    """Return the statement of what failed in a test, with its cause and its fix.
+
+    `test` is the folder with its evidence.
+    """
     diagnosis = diagnose(judged, record, test, schedule)
     sentences = _effect_sentences(judged, record, diagnosis)
     for node in diagnosis.without_pacemaker:

@@ -19,24 +19,29 @@ def explanation_data(explanation: Explanation) -> dict[str, object]:
     zone = None if explanation.zone_s is None else timezone(timedelta(seconds=explanation.zone_s))
 
     def iso_time(at_s: float) -> str | None:
+        """Return `at_s` in ISO 8601, or None if it has no date."""
         if at_s < DATED_S:
             return None
         local = datetime.fromtimestamp(at_s, UTC).replace(tzinfo=zone)
         return local.isoformat(timespec="milliseconds")
 
     def link_json(text: str, place: Place, at_s: float | None) -> dict[str, object]:
+        """Return the JSON object for `text`, with its time, its `place` and the quoted line."""
         where = {**place._asdict(), "quote": explanation.quotes.get(place)}
         return {"text": text, "time": iso_time(at_s) if at_s else None, **where}
 
     def quotes_json(lines: list[Line]) -> list[dict[str, object]]:
+        """Return a JSON object with the place and the quoted text of each of `lines`."""
         return [{**line.place._asdict(), "quote": explanation.quotes[line.place]} for line in lines]
 
     def chain_json(cause: Chain, new: list[Line]) -> dict[str, object]:
+        """Return the JSON object for the chain `cause`, with the `new` log lines before it."""
         links = [link_json(part.text, part.place, part.at_s) for part in cause.links]
         facts = {"found": not cause.fetch, "fetch": cause.fetch, "fix": cause.fix}
         return {"links": links, **facts, "new_before": quotes_json(new)}
 
     def step_json(taken: Step) -> dict[str, object]:
+        """Return the JSON object for the step `taken`, with its result and its length."""
         is_timed = taken.result != "unknown" and moment(taken.from_s)
         length_s = round(taken.until_s - taken.from_s, 3) if is_timed else None
         facts = {
@@ -52,6 +57,7 @@ def explanation_data(explanation: Explanation) -> dict[str, object]:
         }
 
     def outcome_json(outcome: Outcome) -> dict[str, object]:
+        """Return the JSON object for `outcome`: from where to where a resource went."""
         facts = {
             "resource": outcome.resource,
             "from": outcome.source,

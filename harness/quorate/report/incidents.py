@@ -159,7 +159,10 @@ def terminal_lines(explanation: Explanation) -> Iterator[str]:
 
 
 def missing_evidence(explanation: Explanation) -> list[str]:
-    """Return what was not seen, but for the files that the first lines have named."""
+    """Return the sentences of `explanation` on missing evidence, except on unread files.
+
+    The first lines of the output have named those files.
+    """
     return [line for line in explanation.unseen if line not in explanation.account.unread]
 
 
@@ -215,6 +218,7 @@ def _link_rows(explanation: Explanation, link: Link) -> Iterator[str]:
 
 
 def _row(explanation: Explanation, words: str, place: Place, at_s: float | None) -> str:
+    """Return one row for the terminal: the time of day, `words`, and `place` in brackets."""
     return f"    {time_of_day(at_s):8}  {words}  [{explanation.account.short(place)}]"
 
 

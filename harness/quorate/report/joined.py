@@ -37,6 +37,7 @@ def counted_verdicts(counts: Counter[Verdict], order: Iterable[Verdict]) -> str:
 
 
 def _verdict_text(result: Result) -> str:
+    """Return the verdict of `result`, with ", ran again" if its test was repeated."""
     return f"{result.judged.verdict}{', ran again' if result.ran_again else ''}"
 
 

@@ -23,6 +23,7 @@ def lanes(record: Record) -> Lanes | None:
     zero_s = record.faults[0].at_s
 
     def clip_to_observation(bars: Iterable[Bar]) -> Iterator[Bar]:
+        """Yield the observed part of each of `bars`, with its times counted from the fault."""
         for bar in bars:
             begin_s, end_s = max(bar.from_s, from_s), min(bar.until_s, until_s)
             if begin_s < end_s:
@@ -90,6 +91,7 @@ def _placement_bars(record: Record, spans: Iterable[Span]) -> Iterator[Bar]:
 
 
 def _outage_bars(outages: Iterable[Outage]) -> list[Bar]:
+    """Return a bar for each of `outages`, labelled "out" or "still out"."""
     return [
         Bar(outage.began_s, outage.ended_s, "out" if outage.over else "still out", "out")
         for outage in outages

@@ -42,6 +42,7 @@ def about_test(test: str) -> list[Section]:
     name = "." + test.replace("/", ".")
 
     def names_test_file(section: Section) -> bool:
+        """Return whether the text of `section` names the file of the test."""
         files = re.findall(r"`suites(/\S+\.py)`", section.text)
         return any(file.replace("/", ".") in name for file in files)
 

@@ -62,7 +62,7 @@ class Run:
 
     @property
     def settings(self) -> list[tuple[str, ...]]:
-        """Each setting that differs from the reference plan, its value there and here."""
+        """A row for each setting that differs from the reference plan, with both values."""
         if not self.plan:
             return []
         reference = load()
@@ -106,7 +106,7 @@ class Overview:
 
     @property
     def interrupted(self) -> list[Run]:
-        """The runs that were interrupted, but for those whose nightly run has continued."""
+        """The interrupted runs, except those that a later run of the same night has continued."""
         last = {run.night: run for run in sorted(self.runs, key=lambda run: run.name) if run.night}
         ends = (run for run in self.runs if not run.night or run is last[run.night])
         return [run for run in ends if run.interruption]
@@ -130,7 +130,7 @@ class Overview:
 
     @property
     def at_stake(self) -> list[int]:
-        """For each store that was checked: the writes that it acknowledged before the fault."""
+        """The number of writes that each checked store had acknowledged before the fault."""
         return [
             writes.acknowledged
             for entry in self.valid
@@ -175,7 +175,7 @@ class Overview:
 
     @property
     def promises(self) -> list[list[Entry]]:
-        """The results of each test function."""
+        """The entries of the report, grouped by their test function."""
         groups: dict[str, list[Entry]] = {}
         for entry in self.entries:
             groups.setdefault(folder_name(entry.function), []).append(entry)
@@ -197,7 +197,7 @@ class Overview:
         return any(entry.result.folder.name in map(folder_name, run.cut_off) for run in runs)
 
     def families(self, *, tested: bool) -> list[str]:
-        """Return the families of faults with the number of their valid results, or those without.
+        """Return the fault families that were `tested`, with counts, or else the untested ones.
 
         Tests that name no family may be of any, so none is called untested beside them.
         """
@@ -225,7 +225,7 @@ class Overview:
 
     @property
     def unobserved(self) -> list[str]:
-        """What the target could not show."""
+        """The names of all that the observers of the tested cluster could not see."""
         untested = (finding for entry in self.valid for finding in entry.judged.untested)
         return [
             *dict.fromkeys(
@@ -246,7 +246,7 @@ class Overview:
         return max(resyncs, key=lambda finding: finding.value or 0.0, default=None)
 
     def invariants(self) -> Iterator[tuple[str, str, Counter[str]]]:
-        """Yield each invariant's number, its words, and in how many valid tests it was held."""
+        """Yield each invariant's number, its sentence, and how many valid tests had each state."""
         states_by_test = [
             entry.judged.invariants for entry in self.valid if entry.judged.invariants
         ]

@@ -31,6 +31,7 @@ def write_html(
 
     @cache
     def relative(file: Path) -> str:
+        """Return the path of `file` relative to the folder of the page."""
         return os.path.relpath(file.resolve(), page.parent.resolve())
 
     jinja = _environment(filters)
@@ -46,6 +47,7 @@ def render(template: str, values: Mapping[str, object]) -> str:
 
 
 def _environment(filters: Iterable[Callable[..., object]]) -> Environment:
+    """Return a Jinja environment for the templates that escapes values and has `filters`."""
     jinja = Environment(
         loader=FileSystemLoader(TEMPLATES),
         autoescape=True,
@@ -58,5 +60,5 @@ def _environment(filters: Iterable[Callable[..., object]]) -> Environment:
 
 
 def coded(text: str) -> Markup:
-    """Return a text with its `backticks` as markup."""
+    """Return `text` as escaped HTML, with each part in backticks as a code element."""
     return Markup(re.sub("`(.+?)`", r"<code>\1</code>", str(escape(text))))

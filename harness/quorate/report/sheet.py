@@ -33,7 +33,10 @@ class Item(NamedTuple):
 
     @property
     def key(self) -> tuple[str, ...]:
-        """What the rows of one cause share. Their VMs and their seconds differ."""
+        """The key by which items with the same cause are merged into one row.
+
+        Their VMs and their seconds may differ.
+        """
         if self.name:
             cause = self.name
         elif self.cause and self.fix:
@@ -44,7 +47,10 @@ class Item(NamedTuple):
 
 
 def answer(counts: Counts, doubt: str, *, lacks_faults: bool) -> Answer:
-    """Return the headline and the advice for `counts`. `doubt` speaks against a pass too."""
+    """Return the report's headline and its advice on going live, for these `counts`.
+
+    `doubt` is a further reservation against a pass.
+    """
     if counts.verdict is Verdict.FAIL:
         headline = f"The cluster failed {counts.of['fail']} of {counted(counts.total, 'test')}"
         return Answer("fail", headline, "Do not go live. Fix what has failed, and test again.")
@@ -67,6 +73,7 @@ def answer(counts: Counts, doubt: str, *, lacks_faults: bool) -> Answer:
 
 
 def _why_incomplete(counts: Counts) -> str:
+    """Return in words why `counts` give no complete answer: which results are missing."""
     if not counts.verdicts:
         return "no test has a result"
     if without_verdict := counts.of["invalid"] + len(counts.not_run):

@@ -111,7 +111,7 @@ def nothing(checked: Checked) -> str:
 
 
 def accepted(checked: Checked) -> list[str]:
-    """Return a line for each accepted finding with its reason, and for each entry without one."""
+    """Return a line for each accepted finding with its reason, and for each unused risk."""
     lines = []
     for finding, risk in checked.accepted:
         subjects = " ".join(dict.fromkeys(spot.subject for spot in finding.remarks))
@@ -453,7 +453,10 @@ def about_fixes(checked: Checked) -> str:
 
 
 def about_precautions(checked: Checked) -> list[str]:
-    """Return the mistakes that no file rules out, and for which `--choose all` writes a fix too."""
+    """Return the lines that list possible mistakes which no file shows or rules out.
+
+    `--choose all` writes a fix for them too.
+    """
     site, has_finding = checked.site, {finding.rule.name for finding in checked.findings}
     lines = [
         f"{RULES[fix.rule].title} [{fix.rule}]"

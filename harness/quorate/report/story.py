@@ -70,15 +70,18 @@ def _facts(event: Event) -> Iterator[Fact]:
 
 
 def _facts_of_blindness(event: Blind) -> Iterator[Fact]:
+    """Yield the fact that the observer of `event` is blind, with the reason."""
     reason = event.reason.removeprefix(f"{event.part}: ")
     yield Fact(f"{event.observer} of {event.part}", f"blind, {reason}")
 
 
 def _facts_of_sample(event: NodeSample) -> Iterator[Fact]:
+    """Yield the fact that the agent on the node of `event` is observing."""
     yield Fact(f"{AGENT} of {event.node}", "observing")
 
 
 def _facts_of_survey(event: NodeSurvey) -> Iterator[Fact]:
+    """Yield the facts of the survey `event`: its node's guests and the states of its replicas."""
     yield Fact(f"{SURVEY} of {event.node}", "observing")
     yield Fact(f"{event.node} runs", " ".join(event.status.guests) or "no guest")
     for guest, side in event.status.replicas.items():

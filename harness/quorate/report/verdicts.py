@@ -69,6 +69,7 @@ def services(judged: Judgement) -> Rows:
     """Return a table of the services: their longest outages, and what became of their writes."""
 
     def longest(service: Service | None) -> str:
+        """Return the length of the longest outage of `service` as the text of a cell."""
         if service is None or not service.outages:
             return "none" if service else ""
         longest_s = max(outage.length_s for outage in service.outages)
@@ -149,6 +150,7 @@ def _distinct_findings(judged: Judgement, findings: Iterable[Finding]) -> list[F
 
 
 def _first_of_each_rule(findings: Sequence[Finding], most: int) -> Iterator[Finding]:
+    """Yield the first `most` of the `findings` of each rule."""
     seen = Counter[str]()
     for finding in findings:
         seen[finding.rule] += 1
@@ -233,11 +235,13 @@ def _outage_and_phase_lines(service: Service) -> Iterator[str]:
 
 
 def _outage_text(outage: Outage) -> str:
+    """Return the length of `outage` in words, with its resolution and when it began."""
     length = f"{outage.length_s:.1f} s (± {outage.resolution_s:.1f} s)"
     return f"{length}{_since_fault(outage.after_s)}{_not_over_suffix([outage])}"
 
 
 def _since_fault(after_s: float | None) -> str:
+    """Return a suffix such as `, 3.0 s after the fault` for `after_s`; "" for None."""
     if after_s is None:
         return ""
     if abs(after_s) < AT_ONCE_S:
@@ -257,12 +261,15 @@ def _client_summary(service: Service | None) -> str:
 
 
 def _latency_text(latency: Latency | None) -> str:
+    """Return the median and the longest time of `latency` as text, or "none"."""
     return f"{latency.median_ms:.0f} ms (at most {latency.longest_ms:.0f})" if latency else "none"
 
 
 def _total_s(outages: Iterable[Outage]) -> float:
+    """Return the summed length of `outages` in seconds."""
     return sum(outage.length_s for outage in outages)
 
 
 def _not_over_suffix(outages: Iterable[Outage]) -> str:
+    """Return ", not over" if one of `outages` lasted until the end of the test, else ""."""
     return "" if all(outage.over for outage in outages) else ", not over"
