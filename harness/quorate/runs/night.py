@@ -136,7 +136,10 @@ def last_good(reports: Path, before: datetime | None = None) -> Night | None:
 
 
 def limits_after(reports: Path, good: Night) -> str:
-    """Return the cluster whose limits hold after a good night. Only a person widens them."""
+    """Return the name of the kept cluster whose limits apply after the night `good`.
+
+    Only a person widens them, by accepting a run.
+    """
     is_accepted = any(acceptance(run) for run in nights(reports)[good.began])
     return good.cluster if is_accepted else good.limits or good.cluster
 

@@ -40,7 +40,7 @@ class ResultFile(BaseModel, frozen=True):
 
     @property
     def observed_test(self) -> str:
-        """The id of the test that has the record: this one, or the one that has served it."""
+        """The id of the test that has the record: this one, or the one whose fault it shared."""
         return sibling(self.test, self.judged_in) if self.judged_in else self.test
 
     def write(self, test_folder: Path) -> None:

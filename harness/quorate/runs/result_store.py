@@ -38,17 +38,17 @@ class StoredResult:
 
     @property
     def run(self) -> Path:
-        """The folder of its run."""
+        """The folder of the run that has this result."""
         return self.folder.parent
 
     @property
     def verdict(self) -> Verdict | None:
-        """Its verdict, or None if the test was skipped."""
+        """The verdict of this result, or None if the test was skipped."""
         return self.judged.verdict if self.judged else None
 
     @property
     def is_valid(self) -> bool:
-        """Whether it says something about the cluster."""
+        """Whether this result has a verdict on the cluster: it is neither skipped nor invalid."""
         return self.verdict not in (None, Verdict.INVALID)
 
 
@@ -68,7 +68,7 @@ def results_of(run: Path) -> list[StoredResult]:
 
 
 def served(run: Path) -> dict[str, str]:
-    """Return, for each test of `run` that had no fault of its own, the test that has judged it."""
+    """Map each test of `run` that shared another test's fault to the id of that other test."""
     return {case.test: sibling(case.test, case.judged_in) for case in cases(run) if case.judged_in}
 
 
@@ -88,6 +88,7 @@ def keyed_results(run: Path, keys: Collection[str] | None = None) -> list[Stored
 
 
 def _read_result(folder: Path, file: ResultFile) -> StoredResult:
+    """Return the result that `file` in `folder` describes, with the verdict of its record."""
     folder = folder.with_name(folder_name(file.observed_test))
     judged = file.pytest_result
     if file.judged_in or file.was_observed or (folder / VERDICT).exists():

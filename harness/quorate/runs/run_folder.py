@@ -91,7 +91,10 @@ def check_run(run: Path) -> None:
 
 
 def advice(run: Path) -> str:
-    """Return the way out if `run` is no run. It names the newest run in it or beside it."""
+    """Return the hint for an error message when the folder `run` is not that of a run.
+
+    It names the newest run in it or beside it.
+    """
     others = [
         other for other in (*runs(run.parent), *runs(run)) if other.resolve() != run.resolve()
     ]
@@ -172,7 +175,7 @@ class Milestones:
         self.unfinished: list[str] = []
 
     def begin(self) -> None:
-        """Note this machine, and forget how an earlier run of this process ended."""
+        """Store this machine's facts, and forget how an earlier run of this process ended."""
         lasting_facts = {
             name: fact for name, fact in self.facts.items() if name not in ("ended", INTERRUPTED)
         }

@@ -93,7 +93,7 @@ def read_selection(run: Path) -> Selection | None:
 
 
 def missing_shards(runs: Iterable[Path]) -> list[str]:
-    """Return the shards that the numbers of these runs call for, and that are not among them."""
+    """Return the shards, as `shard 2/3`, that are missing from the sharded `runs`."""
     given = {selection.shard for run in runs if (selection := read_selection(run))}
     counts = sorted({int(count) for count in re.findall(r"/(\d{1,3})\b", " ".join(given))})
     shards = (f"{number + 1}/{count}" for count in counts for number in range(count))
