@@ -151,7 +151,10 @@ def booting(record: Record, node: str) -> Iterator[Stretch]:
 
 
 def blinded(record: Record, node: str) -> Iterator[Stretch]:
-    """Yield the period from each fault that blinds the node until its next loss of power."""
+    """Yield the periods in which a fault kept `node` from being observed.
+
+    Each lasts from the fault until the node's next loss of power.
+    """
     for fault in record.faults:
         if fault.blinds and node in fault.victims:
             yield Stretch(fault.at_s, _next_loss_s(record, node, fault.at_s, record.end_s))

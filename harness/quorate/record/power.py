@@ -88,7 +88,7 @@ def suspensions(changes: Iterable[PowerChange], node: str, *, end_s: float) -> l
 
 @once
 def away(record: Record, node: str) -> list[Stretch]:
-    """Return the period from a loss of power to the end, if the test did not wait for the return.
+    """Return the period from the last power loss of `node` to the end, if it was not awaited.
 
     Nothing is known of such a node, and nothing has to be. Empty if it was a member again.
     """

@@ -60,7 +60,7 @@ class Record:
             self._by_type.setdefault(type(event), []).append(event)
 
     def of[E: Event](self, kind: type[E]) -> Sequence[E]:
-        """Return all events of one type, in order of time."""
+        """Return all events of the type `kind`, in order of time."""
         return cast(Sequence[E], self._by_type.get(kind, []))
 
     def without(self, kind: type[Event]) -> Record:
@@ -152,7 +152,7 @@ def _with_kernel_order(events: Iterable[Event]) -> Iterator[Event]:
 def once[**P, T](
     measure: Callable[Concatenate[Record, P], T],
 ) -> Callable[Concatenate[Record, P], T]:
-    """Let a function calculate its result only once for a record and the same arguments.
+    """Decorate `measure` so that its result is cached for each record and arguments.
 
     Example:
         @once
@@ -224,7 +224,10 @@ class Timeline:
                 self._hearers.remove(hear)
 
     def of[E: Event](self, kind: type[E]) -> list[E]:
-        """Return all events of one type so far, in order of time. The others cost nothing."""
+        """Return all events of the type `kind` so far, in order of time.
+
+        Events of other types add nothing to the time that this takes.
+        """
         with self._lock:
             kinds = [known for known in self._by_type if kind in known.__mro__]
             chosen = [event for known in kinds for event in self._by_type[known]]

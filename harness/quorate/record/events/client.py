@@ -22,7 +22,10 @@ class Terms(Part):
 
     @property
     def patience(self) -> float:
-        """How many times longer than usual its clients wait, for an answer or between requests."""
+        """The factor by which this service's clients wait longer than usual.
+
+        It covers the wait for an answer, and that between two requests.
+        """
         return max(TIMEOUT_S, self.timeout_s, self.period_s) / TIMEOUT_S
 
 

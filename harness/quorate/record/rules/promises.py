@@ -8,7 +8,7 @@ from quorate.record.rules.rule import TIMING, By, rule, says
 
 
 def beside(value_s: float, limit_s: float | None) -> str:
-    """Return seconds with one decimal, or with more if they would hide that a limit is missed."""
+    """Format `value_s` with one decimal, or with more if needed to show it exceeds `limit_s`."""
     digits = 1
     while limit_s and round(value_s, digits) <= limit_s < value_s and digits < 6:
         digits += 1

@@ -82,7 +82,10 @@ class Rule[F: Finding, **P]:
 
     @cached_property
     def facts(self) -> dict[str, str]:
-        """The parameter of each fact. That of a keyword of Python has an underscore: `from_`."""
+        """Map the name of each fact to its parameter in the function that words the rule.
+
+        The parameter for a keyword of Python has an underscore: `from_`.
+        """
         _, *names = signature(self.write).parameters
         return {name.removesuffix("_"): name for name in names}
 
@@ -112,7 +115,10 @@ def doubt[**P](name: str) -> Callable[[Callable[Concatenate[Finding, P], str]], 
 
 
 def says(text: str) -> Callable[[Finding], str]:
-    """Return the words of a rule without facts. `text` is a format with the finding's fields."""
+    """Return a function that words a finding by filling its fields into the format `text`.
+
+    This is for a rule without facts.
+    """
     return lambda finding: text.format(**vars(finding), length_s=finding.length_s)
 
 
