@@ -67,7 +67,7 @@ def _outage_lines(rows: Iterable[Row]) -> list[str]:
 
 
 def blaming_the_change(rows: Sequence[Row]) -> Iterator[Row]:
-    """Yield `rows`, with the change as the first cause of each that a test surely shows worse."""
+    """Yield `rows`, naming the change as the cause in each that a test surely shows worse."""
     change = (
         f"the change ({named(_parts_of_change(rows), 2)})."
         if _parts_of_change(rows)
@@ -104,7 +104,7 @@ def how_to_accept(rows: Sequence[Row]) -> Iterator[str]:
 
 
 def idle_acceptances(rows: Sequence[Row], risks: Sequence[Risk]) -> Iterator[str]:
-    """Yield each name of `--accept` that no row has, and each entry that covers nothing."""
+    """Yield a message for each of `risks`, also from `--accept`, that accepts none of `rows`."""
     names = {name for row in rows for name in (row.name, row.group) if name}
     entries = []
     for risk in risks:

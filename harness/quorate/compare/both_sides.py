@@ -54,7 +54,10 @@ class BothSides:
         self._runs = min(len(before), len(after))
 
     def evidence_rows(self, rows: Collection[Row]) -> Iterator[Row]:
-        """Yield whether these runs can show a change at all, unless one of `rows` shows one."""
+        """Yield the row for the test as a whole: unknown if its runs prove nothing, else fine.
+
+        There is none if the runs can be compared and one of `rows` is open.
+        """
         if not self.timed:
             way_out = "run both with the same --set clock_rate=RATE"
             yield unknown(
@@ -95,7 +98,7 @@ class BothSides:
             yield row, finding
 
     def replica_rows(self) -> Iterator[Row]:
-        """Yield that the replicas of an own VM differ, if they were equal in each earlier run."""
+        """Yield a row for each own VM whose replicas differ only after the change."""
         were_compared = any(run.invariants.get("I7", "").startswith("held") for run in self.before)
         differing = Counter(guest for run in self.after for guest in run.differing)
         for guest, times in differing.items():

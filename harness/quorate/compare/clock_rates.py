@@ -11,7 +11,7 @@ ADAPTIVE = 0.0
 
 
 def rate_of(judged: Judgement) -> float | None:
-    """Return the rate by which a test is compared with others."""
+    """Return the clock rate of the test `judged`, or `ADAPTIVE` if that rate varied."""
     return ADAPTIVE if judged.mean_clock_rate else judged.clock_rate
 
 

@@ -19,12 +19,12 @@ def short_name(test: str) -> str:
 
 
 def unknown(test: str, why: str, fix: str = "", *, may_be_chance: bool = False) -> Row:
-    """Return the row of a test that gives no evidence."""
+    """Return a row that says that the result of `test` is unknown, with `why` and a `fix`."""
     return Row(row_name("test", short_name(test)), Standing.UNKNOWN, why, test, fix, may_be_chance)
 
 
 def for_any_guest(test: str, guests: Collection[str]) -> str:
-    """Return a test's id without the VM that it was made for."""
+    """Return the id `test` without its first parameter, if that is one of `guests`."""
     names = "|".join(map(re.escape, sorted(guests, key=len, reverse=True)))
     return re.sub(rf"\[({names})(?=[-\]])", "[", test)
 

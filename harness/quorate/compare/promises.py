@@ -86,7 +86,7 @@ class Promises:
         return FIGURE.sub("", self._list_of_guests.sub("VM", text))
 
     def promise_of(self, finding: Finding) -> Promise:
-        """Return the promise of a finding."""
+        """Return the promise that `finding` is about, as a key without figures or VM names."""
         facts, guest = finding.facts, guest_of(finding.subject)
         if "objective" in facts:
             role = str(facts["objective"]).rpartition(".")[2]
@@ -99,7 +99,7 @@ class Promises:
         )
 
     def _reading(self, finding: Finding, *, is_broken: bool) -> Reading:
-        """Return the reading of a finding."""
+        """Return `finding` as a reading: whether it is broken, its size, and its times."""
         return Reading(is_broken, self._size(finding), from_fault(self.judged, finding))
 
     def _size(self, finding: Finding) -> float:

@@ -50,7 +50,10 @@ class Proof:
 
 
 def story(difference: Difference, proofs: Iterable[Proof]) -> Iterator[Proof]:
-    """Yield `proofs` with their findings, then the other findings that are gone, then the rest."""
+    """Yield a `Proof` row for each finding of the check: proved, gone or still there.
+
+    First come `proofs` with their findings, then the other findings that are gone, then the rest.
+    """
     old_findings = {
         finding.rule.name: _finding_in_words(finding)
         for finding in reversed(difference.old.findings)
