@@ -43,6 +43,7 @@ class Answering:
         return replace(comparison, rows=()).with_rows(rows, self.accepted), missing
 
     def _compared(self, results: Results) -> Comparison:
+        """Return the comparison of both sides in `results`, with the rows of check and proofs."""
         choice, proving = self.wanted.choice, self.wanted.proving
         after = results.of_side(Side.CHANGED)
         before = [result for result in results.of_side(Side.UNCHANGED) if result.test != STEPS]
@@ -110,6 +111,7 @@ def _pending_rows(awaited: Sequence[WantedRun], rows: Sequence[Row]) -> list[Row
 
 
 def _reused(results: Results) -> Iterator[Reused]:
+    """Yield an entry with verdict, date and run for each reused result in `results`."""
     for side, stored in results.reused.items():
         for result in stored:
             if result.verdict and result.file:

@@ -46,9 +46,10 @@ class Budget:
     left_s: float
 
     def affordable(self, runs: Sequence[WantedRun], durations: Durations) -> list[WantedRun]:
-        """Return those of `runs` that fit. A test gets all its runs, on both sides, or none.
+        """Return those of `runs` that fit into the time that is left.
 
-        `runs` stand in the order of their worth. A test that has begun comes before all others.
+        A test gets all its runs, on both sides, or none. `runs` stand in the order of their worth.
+        A test that has begun comes before all others.
         """
         by_test: dict[str, list[WantedRun]] = {}
         for run in runs:
@@ -62,7 +63,10 @@ class Budget:
 
 
 def _is_new(runs_of_test: Sequence[WantedRun]) -> bool:
-    """Return whether a test lacks even its first run, which for the steps is on the old twin."""
+    """Return whether the wanted `runs_of_test` include the very first run of their test.
+
+    For the test of the steps, that run is on the old twin.
+    """
     return any(
         run.test == STEPS or (run.side is Side.CHANGED and run.number == 1) for run in runs_of_test
     )

@@ -84,7 +84,7 @@ class Choice:
         return test.replace(f"[{new}", f"[{self.peers.get(new, new)}", 1)
 
     def running(self, test: Candidate) -> Candidate:
-        """Return the chosen test that runs for `test`: itself, or one that has its fault too."""
+        """Return the chosen test that injects the fault of `test`, or else `test` itself."""
         for chosen in self.chosen:
             if chosen.fault == test.fault or test.id in chosen.includes:
                 return chosen
@@ -142,8 +142,9 @@ def _without_included(chosen: Mapping[Candidate, str]) -> dict[Candidate, str]:
 
 
 def deciding(tests: Sequence[Candidate], concerns: Concerns) -> dict[Candidate, str]:
-    """Return the best test of each topic and VM, a cut of each node, and tests of exhaustion.
+    """Return the tests on which the gate's answer rests, each with the reason for it.
 
+    They are the best test of each topic and VM, a power cut of each node, and tests of exhaustion.
     In that order they are likely to fail.
     """
     shipped = [test for test in tests if not test.is_own]
@@ -232,6 +233,7 @@ def tests_of_concern(tests: Sequence[Candidate], concern: Concern) -> Reasons:
         seen[kind] += 1
 
     def rank(test: Candidate) -> tuple[int, int, bool, float]:
+        """Return the sort key of `test` for this concern. The best test has the lowest key."""
         place_of_topic = 0 if concern.topic in FAULTS else test.topics.index(concern.topic)
         return place_of_topic, turns[test], not test.is_core, test.seconds
 

@@ -65,7 +65,7 @@ class Collecting:
 
     @pytest.hookimpl(tryfirst=True)
     def pytest_collection(self, session: pytest.Session) -> bool | None:
-        """Keep pytest's options, before it collects."""
+        """Store pytest's configuration before it collects the tests."""
         self.config = session.config
         return None
 

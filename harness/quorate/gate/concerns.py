@@ -53,7 +53,7 @@ class Concern:
 
     @property
     def broad(self) -> Concern:
-        """This concern for all faults of its topic, as `ping` for `ping.lan`."""
+        """A copy of this concern with its topic widened, as from `ping.lan` to `ping`."""
         return replace(self, topic=self.topic.partition(".")[0])
 
 
@@ -69,12 +69,12 @@ class Concerns:
 
     @property
     def only_moves(self) -> bool:
-        """Whether the change leaves the cluster as it was, so that no other fault can tell more."""
+        """Whether the change only moves resources, so that no other fault can tell more."""
         return [concern.topic for concern in self.topics] == [MOVE] and not self.blind
 
     @property
     def guests(self) -> list[str]:
-        """The guests of all topics."""
+        """The names of the guests that any topic of the change concerns."""
         return [guest for concern in self.topics for guest in concern.guests]
 
 
@@ -179,7 +179,7 @@ def is_blind(setting: Setting) -> bool:
 
 
 def _guests_by_name(plan: Plan) -> dict[str, list[str]]:
-    """Return the guests for which a resource, a volume, a node or a fence device stands."""
+    """Map each name of a resource, volume, node or fence device in `plan` to its guests."""
     guests: dict[str, list[str]] = {}
     primitives = {xml.get("id"): xml for xml in plan.twin.configured("resources//primitive")}
     for guest in plan.guests.values():

@@ -105,7 +105,10 @@ def _element_in_words(element: Element) -> str:
 def _is_harmless(
     old: Site, new: Site, removed: Sequence[Element | None], added: Sequence[Element | None]
 ) -> bool:
-    """Return whether only devices come and go that need nothing new of a node, and hold no data."""
+    """Return whether `removed` and `added` are only devices without data or new needs.
+
+    A new need is something that a node does not offer yet.
+    """
     devices = [device for device in (*removed, *added) if device is not None]
     if len(devices) < len(removed) + len(added):
         return False
@@ -160,7 +163,10 @@ def _is_unusual(tag: str, texts: Sequence[str], usual: Sequence[str]) -> bool:
 
 
 def _parts_beyond_twin(site: Site) -> Iterator[vm_parts.Part]:
-    """Yield the parts of all VMs, but not a first disk that moves, nor what each node has."""
+    """Yield the parts of the VMs of `site` that a twin does not reproduce.
+
+    A first disk that moves with its VM is left out, and so is what each node has.
+    """
     for part in vm_parts.every(site):
         first = [*definition.disks][:1] if (definition := site.definition_of(part.guest)) else []
         is_first = part.answer == "moves" and part.need.name in first

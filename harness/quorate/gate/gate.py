@@ -57,6 +57,7 @@ class _Gate:
     has_announced_answer: bool = False
 
     def answer(self) -> Answer:
+        """Check the change, run the tests that it needs, and return the gate's answer."""
         request, gating = self.request, self.prepared.gating
         if difference := self.prepared.difference:
             self._say_details(site_check.text(difference.new, difference))
@@ -79,6 +80,7 @@ class _Gate:
             return self._answer_with_tests(answering, self._running(wanted, gating, steps_folder))
 
     def _answer_without_tests(self, rows: Iterable[Row], why: str) -> Answer:
+        """Return the answer that `rows` give alone, and remark `why` no test has run."""
         self.remarks.append(why)
         proving = Proving.without_tests(self.prepared.fixes.made if self.prepared.fixes else ())
         return self._stored(self._table(rows), proving, Results())
@@ -143,6 +145,7 @@ class _Gate:
         """Run the missing tests, and return the exit status if something has ended that early."""
 
         def renew_page(results: Results) -> Sequence[WantedRun]:
+            """Return the runs that `results` still lack, and write the page so far if any do."""
             comparison, missing = answering.standing(results)
             if not missing:
                 return missing
@@ -188,15 +191,19 @@ class _Gate:
 
     @property
     def _only_lists(self) -> bool:
+        """Whether the user's arguments ask only for a list of the tests."""
         return only_lists(self.request.selection)
 
     def _table(self, rows: Iterable[Row]) -> Comparison:
+        """Return a comparison that has only `rows`, with the accepted ones marked."""
         return compare([]).with_rows(rows, self.request.accepted)
 
     def _say_all(self, lines: Iterable[str]) -> None:
+        """Pass each of `lines` to the gate's output."""
         for line in lines:
             self.say(line)
 
     def _say_details(self, lines: Iterable[str]) -> None:
+        """Pass `lines` to the gate's output, but only if the request is verbose."""
         if self.request.is_verbose:
             self._say_all(map(one_line, lines))

@@ -70,13 +70,13 @@ class Gating(Collecting):
         self.concerns = concerns_of(self.sides, twins.moved if twins else ())
 
     def pytest_configure(self, config: pytest.Config) -> None:
-        """Let named tests mean what they mean to `quorate test`."""
+        """Store `config`, and select tests as `quorate test` does if the user has named any."""
         self.config = config
         if self.is_named:
             config.pluginmanager.unregister(name=CHOSEN)
 
     def pytest_itemcollected(self, item: pytest.Item) -> None:
-        """Keep each test, also one that only the other side runs, as that of the written steps."""
+        """Store `item` by its id, even if only the other side runs it, as the test of the steps."""
         self._collected[item.nodeid] = item
 
     @property
@@ -87,7 +87,7 @@ class Gating(Collecting):
 
     @property
     def why_any_vm(self) -> str:
-        """What may use any VM of the cluster, such as a script; empty if nothing does."""
+        """The name of what may use any VM, such as "the change's script"; "" if nothing does."""
         if SCRIPT in self.concerns.blind:
             return "the change's script"
         if self.is_named:
@@ -117,6 +117,7 @@ class Gating(Collecting):
 
     @property
     def _needs_one_rate(self) -> bool:
+        """Whether only one side's twin is small, so that both must be given one clock rate."""
         return self.sides.unchanged.twin.is_small != self.sides.changed.twin.is_small
 
     @property
@@ -126,6 +127,7 @@ class Gating(Collecting):
 
     @cached_property
     def _lab_of(self) -> dict[Side, State]:
+        """The lab in which each side is tested."""
         if self._shares_a_lab:
             return dict.fromkeys(Side, self.settings.state)
         order = (Side.UNCHANGED, Side.CHANGED)

@@ -72,10 +72,12 @@ class Labs:
 
 
 def _running(count: int) -> str:
+    """Return in words that `count` labs run at a time."""
     return "One lab runs at a time" if count == 1 else f"{count} labs run side by side"
 
 
 def _was_disturbed_by_load(result: StoredResult) -> bool:
+    """Return whether `result` is invalid and has a doubt about the machine's load."""
     if not result.judged or result.verdict is not Verdict.INVALID:
         return False
     return any(doubt.is_of("load") for doubt in result.judged.doubts)

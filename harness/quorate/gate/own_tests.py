@@ -28,6 +28,7 @@ def _may_skip(item: pytest.Function) -> bool:
 
 
 def _missing_fixtures(item: pytest.Function) -> Iterator[str]:
+    """Yield a message with a way out for each fixture that `item` asks for and nobody defines."""
     defined = {*item._fixtureinfo.name2fixturedefs, "request"}
     for name in item.fixturenames:
         if name not in defined:
@@ -55,6 +56,7 @@ def _undefined_names(item: pytest.Function) -> Iterator[str]:
 
 
 def _unknown_name(quorate: object, name: str) -> Iterator[str]:
+    """Yield a message with a way out if the module `quorate` has no attribute `name`."""
     if not hasattr(quorate, name):
         way_out = _nearest(name, dir(quorate)) or "docs/own-suite.md lists its names"
         yield f"quorate has no name {name!r}; {way_out}"
@@ -69,6 +71,7 @@ def _instructions(code: CodeType) -> Iterator[dis.Instruction]:
 
 
 def _is_quorate(value: object) -> bool:
+    """Return whether `value` is the module `quorate`."""
     return isinstance(value, ModuleType) and value.__name__ == "quorate"
 
 

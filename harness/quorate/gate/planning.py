@@ -21,7 +21,7 @@ STEPS_S = 120
 
 
 def plan_tests(request: Request, prepared: Prepared, gating: Gating) -> tuple[Wanted, Concerns]:
-    """Return what the gate wants to know, and the concerns for which it has chosen the tests.
+    """Choose the gate's tests and proofs, and return them with the concerns that they cover.
 
     Raises:
         InputError: no test fits.

@@ -57,6 +57,7 @@ def _prepare_change_of_files(request: Request) -> Prepared:
     fixes = Fixes.of(Path(request.change), difference.old.site)
 
     def prepare_with_vms(vms: Sequence[str]) -> Prepared:
+        """Return the gate prepared with twins of both versions that boot `vms`."""
         fixed = fixes.site if fixes else None
         rows, twins = rows_and_twins(difference, vms, request.reports, request.plan, fixed)
         gating = Gating(request.selection, "", twins, request.accepted) if twins else None
@@ -74,6 +75,7 @@ def _prepare_change_of_plan(request: Request) -> Prepared:
     site = Site(one_cluster(request.against)) if request.against else None
 
     def prepare_with_vms(vms: Sequence[str]) -> Prepared:
+        """Return the gate prepared for the plan's change. A twin, if any, boots `vms`."""
         twins = Twins.of([site], vms, request.reports, request.plan) if site else None
         gating = Gating(request.selection, request.change, twins, request.accepted)
         return Prepared(gating.plan_rows(gating.sides), gating)

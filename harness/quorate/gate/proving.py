@@ -64,7 +64,10 @@ class Proving:
         plan: Plan,
         why_no_test: str,
     ) -> Self:
-        """Give each of `fixes` the best of `tests`, and each finding that goes with them too."""
+        """Return a claim for each of `fixes`, with the one of `tests` that proves it best.
+
+        A finding that goes away with the fixes gets a claim too.
+        """
         severities = {finding.rule.name: finding.rule.severity for finding in difference.gone}
         fixed = {fix.rule for fix in fixes}
         followers = {
@@ -102,6 +105,7 @@ class Proving:
                 claims_by_test.setdefault(claim.test, []).append(claim)
 
         def worth(test: Candidate) -> list[int]:
+            """Return how many claims of each severity `test` proves, the gravest first."""
             severities = [claim.severity for claim in claims_by_test[test]]
             return [severities.count(severity) for severity in SEVERITIES]
 

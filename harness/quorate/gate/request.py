@@ -57,7 +57,7 @@ class Request:
 
     @property
     def plan(self) -> Path | None:
-        """The plan that the options, the project or a variable name."""
+        """The plan file that the options, the project or a variable name; None without one."""
         return with_project(self.selection).file("plan")
 
     @property

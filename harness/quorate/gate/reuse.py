@@ -36,7 +36,7 @@ class Reuse:
         return cls(stored, {side: gating.packages(side) for side in Side})
 
     def counting(self, side: Side, new: Sequence[StoredResult]) -> list[StoredResult]:
-        """Return the stored results that count on `side`, where this command has the `new` ones.
+        """Return the valid stored results of `side` that had the same packages as the `new` ones.
 
         An invalid result never counts. A skip counts only for a shipped test, because a project's
         own may ask for anything.
@@ -59,5 +59,6 @@ class Reuse:
         return any(result.test == test and result.verdict is Verdict.INVALID for result in stored)
 
     def _packages(self, side: Side, new: Sequence[StoredResult]) -> str:
+        """Return the digest of the packages of `side`, by its `new` results if they have one."""
         seen = [result.file.packages for result in new if result.file and result.file.packages]
         return seen[-1] if seen else self.packages.get(side, "")

@@ -80,6 +80,7 @@ class Running:
 
     @property
     def _left_s(self) -> float:
+        """The seconds that are left of `--minutes`."""
         return 60 * (self.minutes or 0) - (time.monotonic() - self.began_s)
 
     def run(self, gate_folder: Path, on_results: Callable[[Results], Sequence[WantedRun]]) -> None:
@@ -107,6 +108,7 @@ class Running:
                         batch.child.stop()
 
     def _work(self, reports: Path, on_results: Callable[[Results], Sequence[WantedRun]]) -> None:
+        """Start and collect batches of tests until none is running and none can start."""
         known = self.results()
         missing = on_results(known)
         while True:
@@ -147,11 +149,13 @@ class Running:
 
     @property
     def _busy_labs(self) -> int:
+        """The number of labs that the running batches use."""
         return sum(batch.workers for batch in self._batches.values())
 
     def _start(
         self, reports: Path, runs: Sequence[WantedRun], later: Sequence[WantedRun], workers: int
     ) -> None:
+        """Start a pytest process for `runs` in `workers` labs. The `later` runs will follow."""
         side, purpose = runs[0].side, runs[0].purpose
         if not (self._ended or self._batches):
             self.gating.make_room()

@@ -74,11 +74,15 @@ def differences_by_node(
 
 
 def differing_files(old: Site, new: Site) -> Changed:
-    """Return the settings that differ. Of a new VM, only those that no old one has are news."""
+    """Return the settings that differ between the sites `old` and `new`, with both values.
+
+    Of a new VM, only the settings that no old VM has count.
+    """
     before, owners = settings_of_site(old), names_of(old)
     usual = {(key.area, key.name, value) for key, values in before.items() for value in values}
 
     def is_usual(key: Setting, values: list[str]) -> bool:
+        """Return whether `values` of a new VM's setting `key` are nothing new to the cluster."""
         is_known = all((key.area, key.name, value) in usual for value in values)
         return key.area not in OF_A_VM or is_known or key.name in IDENTITY.split()
 
@@ -108,6 +112,7 @@ def differing_settings(old: Table, new: Table) -> Changed:
     """Return the settings that came, went or changed. Addresses that change places count too."""
 
     def values(table: Table, key: Setting) -> list[str]:
+        """Return the distinct values of `key` in `table`, sorted unless their order matters."""
         distinct = [*dict.fromkeys(table.get(key, []))]
         return distinct if key.area in ("corosync", "drbd") else sorted(distinct)
 

@@ -133,7 +133,7 @@ DEFAULTS = {"timeout": "20", "cluster-recheck-interval": "900", "cluster-ipc-lim
 
 
 def use_of(setting: Setting, was: Sequence[str], now: Sequence[str]) -> Use:
-    """Return how the tests meet the change of a setting."""
+    """Return which tests exercise `setting` when its values change from `was` to `now`."""
     name = setting.name.replace(f".{setting.owner}.", ".") if setting.owner else setting.name
     text = f"{setting.area} {name.partition(' ')[0] if setting.area == 'constraint' else name}"
     text += _trend(name.rpartition(" ")[2], was, now)
@@ -144,6 +144,7 @@ def _trend(name: str, was: Sequence[str], now: Sequence[str]) -> str:
     """Return " lower" or " higher" for a time or a number that both sides have."""
 
     def total(values: Sequence[str]) -> float:
+        """Return the sum of the times or numbers in `values`, or the default if there are none."""
         stated = values or [DEFAULTS.get(name, "")]
         return sum(seconds_in(value.rpartition(" ")[2], 0) for value in stated)
 

@@ -63,7 +63,7 @@ class Lineup:
         return len(self.vms) <= self.most
 
     def owners(self, names: Iterable[str]) -> list[str]:
-        """Return the VMs for which one of `names` stands."""
+        """Return the VMs to which one of the resource or volume `names` belongs."""
         wanted = {*names}
         return [name for name, vm in self.vms.items() if vm.names & wanted]
 
@@ -78,7 +78,7 @@ class Lineup:
         return booted
 
     def first(self, wanted: Iterable[str]) -> list[str]:
-        """Return as many VMs as fit: one on each node, `wanted` in its order, and then others."""
+        """Return as many VMs as a twin can boot: one on each node, then `wanted`, then others."""
         order = [name for name in dict.fromkeys([*wanted, *self.vms]) if name in self.vms]
         one_per_node = self.with_one_on_each_node((), order)
         return sorted(order, key=lambda name: name not in one_per_node)[: self.most]

@@ -44,12 +44,12 @@ class WantedRun:
 
     @property
     def decides(self) -> bool:
-        """Whether its result can change the answer."""
+        """Whether the result of this run can change the gate's answer."""
         return self.purpose is not Purpose.PROVE_FIX
 
     @property
     def turn(self) -> tuple[int, int, bool]:
-        """Runs with an equal turn share one process of pytest, and the lowest turn is first.
+        """The key that sorts runs into batches: equal keys share a process, the lowest first.
 
         Each round begins with the other side, so that a machine that slows down slows both.
         """
@@ -99,9 +99,11 @@ class Wanted:
     def _runs_of_test(
         self, test: Candidate, results: Results, *, may_be_chance: bool
     ) -> Iterator[WantedRun]:
+        """Yield the runs of `test` that `results` still lack, on both sides."""
         ids = {Side.CHANGED: test.id, Side.UNCHANGED: self.choice.without_change(test.id)}
 
         def up_to(count: int, side: Side, purpose: Purpose) -> list[WantedRun]:
+            """Return the runs that the test lacks on `side` until it has `count` valid ones."""
             return _up_to(count, side, ids[side], test.id, purpose, results)
 
         is_red = bool(results.failures(Side.CHANGED, test.id))

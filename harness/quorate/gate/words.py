@@ -77,6 +77,7 @@ def listing(
 def _time_of(
     test: str, missing: Sequence[WantedRun], bought: Sequence[WantedRun], durations: Durations
 ) -> str:
+    """Return in words how long the `bought` runs of `test` take, or why it has none."""
     runs = [run for run in bought if run.chosen_test == test]
     if not runs:
         return "no time" if any(run.chosen_test == test for run in missing) else "nothing to run"
@@ -87,6 +88,7 @@ def _time_of(
 
 
 def _total(bought: Sequence[WantedRun], durations: Durations) -> str:
+    """Return the sentence on how many tests the `bought` runs have, and how long they take."""
     tests = counted(len({run.chosen_test for run in bought}), "test")
     total = f"{tests} in about {counted(minutes(durations.of_all(bought)), 'minute')}"
     if builds_s := durations.of_builds(bought):
@@ -98,7 +100,7 @@ def _total(bought: Sequence[WantedRun], durations: Durations) -> str:
 
 
 def before_proofs(answer_line: str, page: Path | None, proofs_s: float) -> Iterator[str]:
-    """Yield the answer, and that only the proofs on the old twin are left."""
+    """Yield the lines that announce the answer while the proofs on the old twin are to come."""
     yield ""
     yield f"{answer_line} Its page is {page}"
     yield (
@@ -164,7 +166,7 @@ def ignored_failures(stored: Sequence[StoredResult]) -> Iterator[str]:
 
 
 def of_twin(plan: Plan, why_all_vms: str) -> Iterator[str]:
-    """Yield which VMs are booted, and where to read what else a twin lacks."""
+    """Yield the lines that name the booted VMs of the twin `plan`, and point to its README."""
     if plan.twin:
         booted = named([*plan.guests], 16)
         yield f"Booted in the twin: {booted}. {plan.twin.folder}/README says what it leaves out."
