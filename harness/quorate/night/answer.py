@@ -137,9 +137,10 @@ def _further_notes(plan: NightPlan, left_out: Sequence[str]) -> Iterator[str]:
 
 
 def blames(reports: Path, history: History, tonight: nights.Night) -> dict[str, Blame]:
-    """Return the blame for each red test, those of the changes first, then the new reds.
+    """Return for each red test whether the cluster's changes are to blame.
 
-    A new red needs a result of tonight there: this machine or Quorate may have changed.
+    The tests for which they are come first, then the new reds. A new red needs a result of tonight
+    there: this machine or Quorate may have changed.
     """
     if not (good := nights.last_good(reports, tonight.began)):
         return {}
@@ -147,6 +148,7 @@ def blames(reports: Path, history: History, tonight: nights.Night) -> dict[str, 
     new_reds = history.newly(Verdict.FAIL)
 
     def blame_for(test: str) -> Blame:
+        """Return whether the changes made `test` red, it was red before, or that is unknown."""
         if good.cluster == tonight.cluster:
             return Blame.OLD
         old = on_good_cluster.get(test)
@@ -161,7 +163,7 @@ def blames(reports: Path, history: History, tonight: nights.Night) -> dict[str, 
 
 
 def problems(history: History, statuses: Mapping[str, int]) -> Iterator[str]:
-    """Yield how a part ended, unless that was well or the verdicts show it."""
+    """Yield a line for each part of the night whose bad exit status no verdict accounts for."""
     shown: dict[int, object] = {
         Exit.OK: True,
         NO_TESTS: True,
@@ -178,7 +180,7 @@ def problems(history: History, statuses: Mapping[str, int]) -> Iterator[str]:
 
 
 def _exit_status(history: History, statuses: Mapping[str, int], rows: Sequence[Row]) -> int:
-    """Return the answer of the table, unless a part of the night has ended in another way."""
+    """Return the night's exit status, from its `rows` and the `statuses` of its parts."""
     bad_ends = set()
     for part, status in statuses.items():
         if any(problems(history, {part: status})):

@@ -64,14 +64,14 @@ def by_name(reports: Path, name: str) -> Kept | None:
 
 
 def before(reports: Path, night: Night) -> Kept | None:
-    """Return the cluster of the night before."""
+    """Return the kept cluster of the last night before `night`, or None."""
     earlier = (other for other in all_runs(reports).values() if other.began < night.began)
     names = [other.cluster for other in earlier if other.cluster and not other.proves]
     return by_name(reports, names[-1]) if names else None
 
 
 def keep(reports: Path, plan: Plan, image: str, versions: Mapping[str, str]) -> Kept:
-    """Store a cluster, in a folder that is named for its content.
+    """Store the cluster of `plan` below `reports`, in a folder that is named for its content.
 
     Its sources are left out: they move on, and its image has their packages. An image that is built
     again has the same name, and may have other versions.
@@ -93,7 +93,7 @@ def keep(reports: Path, plan: Plan, image: str, versions: Mapping[str, str]) -> 
 
 
 def all_kept(reports: Path) -> list[Kept]:
-    """Return the clusters of a project."""
+    """Return each cluster that the nights have stored below `reports`."""
     return [Kept(file.parent) for file in sorted((reports / FOLDER).glob(f"*/{PLAN}"))]
 
 
@@ -115,7 +115,7 @@ def changes(old: Kept, new: Kept) -> Changes:
 
 
 def concerns(old: Kept | None, plan: Plan, versions: Mapping[str, str]) -> Concerns:
-    """Return what the differences between a kept cluster and that of a plan concern."""
+    """Return the topics that differ between the cluster `old` and `plan` with `versions`."""
     if old is None:
         return Concerns([], [])
     of_plans = concerns_of(sides(old, plan))

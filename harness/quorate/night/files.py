@@ -27,7 +27,7 @@ def keep(reports: Path, files: Files) -> str:
 
 
 def by_name(reports: Path, name: str) -> Files | None:
-    """Return stored files, if they can still be read."""
+    """Return the cluster's files that are stored as `name` in `reports`; None if unreadable."""
     try:
         return _FILES.validate_json((reports / FOLDER / name).read_bytes())
     except OSError, ValidationError:

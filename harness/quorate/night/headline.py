@@ -35,7 +35,10 @@ def headline(
 
 
 def _counts(history: History, context: NightContext) -> Iterator[str]:
-    """Yield each count with its words. Only the first four stand there if they are 0."""
+    """Yield the counts of the night's headline, as `3 passed`.
+
+    Passed, failed, invalid and not run are given even if they are 0.
+    """
     yield f"{len(history.having(Verdict.PASS))} passed"
     yield f"{len(history.having(Verdict.FAIL))} failed"
     yield f"{len(history.having(Verdict.INVALID))} invalid"
@@ -60,14 +63,14 @@ def _is_open_log_line(row: Row) -> bool:
 
 
 def open_earlier_reds(history: History, context: NightContext) -> list[str]:
-    """Return the tests that fail the last night with the result of an earlier one."""
+    """Return the tests that were red earlier, have no valid result tonight, and so fail it."""
     rows = accepting(history.rows_of_unproved_reds(context.accepted), context.accepted)
     failing = {row.test for row in rows if row.is_open}
     return [test for test in history.unproved_reds if REPEAT.sub("", test) in failing]
 
 
 def rows_without_line(history: History, context: NightContext) -> list[Row]:
-    """Return the open rows that no line about red, invalid or left tests stands for."""
+    """Return the open rows that the summary's lines on red, invalid or unrun tests omit."""
     listed = {*history.newly(Verdict.FAIL), *history.having(Verdict.INVALID)}
     listed |= {*history.left, *history.unproved_reds}
     listed |= {REPEAT.sub("", test) for test in listed}

@@ -74,7 +74,7 @@ class History:
 
     @cached_property
     def _earlier(self) -> list[_Earlier]:
-        """The results that had tonight's timers: of each earlier night, then of accepted runs."""
+        """The results of earlier nights, then of accepted runs, that had tonight's timers."""
         earlier_nights = [
             _Earlier(began, is_accepted=False, results=self._with_tonights_timers(results))
             for began, results in self.nights.items()
@@ -95,7 +95,7 @@ class History:
 
     @cached_property
     def _before(self) -> dict[str, Point]:
-        """By folder name: the valid result that was accepted last, or else the last valid one."""
+        """Each test's last accepted result, or else its last valid one, by its folder's name."""
         return {
             folder_name(test): point
             for older in self._earlier
@@ -122,7 +122,7 @@ class History:
 
     @cached_property
     def _accepted_results(self) -> dict[Path, dict[str, Point]]:
-        """The results that still count of each accepted run."""
+        """The results that still count, for each accepted run."""
         return {run: self._still_accepted(run) for run in self.accepted}
 
     def _still_accepted(self, run: Path) -> dict[str, Point]:
@@ -160,7 +160,7 @@ class History:
         return by_current_ids(points(runs), self.last)
 
     def before(self, test: str) -> Point | None:
-        """Return the test's result that was accepted last, or else its last valid one before."""
+        """Return the last accepted result of `test`, or else its last valid one before tonight."""
         return self._before.get(folder_name(test))
 
     @property
@@ -169,7 +169,7 @@ class History:
         return sorted({test for results in self.nights.values() for test in results})
 
     def having(self, verdict: Verdict) -> list[str]:
-        """Return the tests that have a verdict in the last night."""
+        """Return the tests that have `verdict` in the last night."""
         return [test for test, point in self.last.items() if point.verdict is verdict]
 
     def newly(self, verdict: Verdict) -> list[str]:
@@ -200,7 +200,7 @@ class History:
         return breaks_more(test, old, self.last[test])
 
     def slower(self) -> Iterator[Slower]:
-        """Yield the outage of each passed test that has grown most, if it is newly slow."""
+        """Yield for each passed test the outage that has grown most, if one is newly slow."""
         for test in self.having(Verdict.PASS):
             old, new = self.before(test), self.last[test]
             if not (old and is_same_rate(old.clock_rate, new.clock_rate)):
@@ -215,7 +215,7 @@ class History:
 
     @cached_property
     def rows(self) -> list[Row]:
-        """The tests of the last night against those of the good nights."""
+        """The rows that compare the last night's tests with those of the good nights."""
         old, new = self._both_sides()
         rows: list[Row] = []
         with_own_fault = (REPEAT.sub("", test) for test in self.last if test not in self.served)
@@ -249,6 +249,7 @@ class History:
 
     @property
     def _tonights_clusters(self) -> set[str]:
+        """The names of the clusters on which the runs of the last night have tested."""
         return {self._of_run[run].cluster for run in self.runs} - {""}
 
     def _is_on_good_cluster(self) -> bool:
@@ -269,7 +270,10 @@ class History:
 
     @cached_property
     def waiting(self) -> list[str]:
-        """The tests that wait their turn. A red one cannot wait, unless it is accepted."""
+        """The tests that take turns, and whose turn was not in the last night.
+
+        A red one cannot wait, unless it is accepted.
+        """
         open_reds = set(self.reds) - set(self.accepted_reds)
         cannot_wait = {*self.last, *self.skipped, *open_reds}
         return [test for test in self._in_turn if test not in cannot_wait]
@@ -356,7 +360,7 @@ class History:
 
     @cached_property
     def served(self) -> dict[str, str]:
-        """For a test that had no fault of its own, the one in which it was judged."""
+        """Map each test that shared another test's fault to the id of that other test."""
         return {test: other for run in self.runs for test, other in read_run(run).served.items()}
 
     @cached_property

@@ -16,13 +16,13 @@ class Hours(NamedTuple):
 
     @property
     def left_s(self) -> float:
-        """What is left of `--minutes`."""
+        """The seconds that are left of `--minutes`."""
         return self.fit_s - time.time()
 
     def timeout(self, last_s: float) -> tuple[list[str], bool]:
-        """Return pytest's option for when no test may begin, and whether `--minutes` says so.
+        """Return pytest's `--session-timeout` option, and whether `--minutes` has set its value.
 
-        `last_s` is how long the last test is likely to take.
+        No test begins after that timeout. `last_s` is how long the last test is likely to take.
         """
         until_s = self.end_s - time.time() if self.end_s else inf
         until_s = max(until_s - LAST_TEST_S, until_s / 2)

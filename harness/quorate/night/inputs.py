@@ -41,7 +41,7 @@ class Request:
 
     @property
     def of_pytest(self) -> RunRequest:
-        """What each process of pytest is told beside `words`."""
+        """The request that each pytest process of the night gets beside its arguments."""
         return RunRequest(beside_suites=self.has_suites)
 
     def words(self, marks: str = "slow or not slow") -> list[str]:

@@ -40,6 +40,7 @@ def _lines_about_turns(plan: NightPlan) -> Iterator[str]:
     fixed_s = plan.start_s + sum(test.seconds for test in plan.order if test not in tests)
 
     def nights_with(seconds: float) -> float:
+        """Return how many nights of `seconds` it takes until each test has had its turn."""
         tests_s = plan.labs.count * (seconds - fixed_s)
         always_s = sum(test.seconds for test in fitting(always, FIRST_SHARE * tests_s))
         return _count_nights(in_turn, tests_s - always_s)

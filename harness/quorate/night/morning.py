@@ -19,7 +19,9 @@ from quorate.runs.run_folder import PAGE
 
 
 def end_night(plan: NightPlan, answer: NightAnswer, keep: int, more: Sequence[str] = ()) -> str:
-    """Store the answer, keep so many nights, and return the summary with `more` lines.
+    """Write the night's reports, remove all but `keep` nights, and return the summary.
+
+    The lines in `more` are added to the summary.
 
     Raises:
         LabError: a file cannot be written.

@@ -21,7 +21,7 @@ STILL_INVALID = "Still invalid"
 
 
 def news(history: History, context: NightContext = NO_CONTEXT) -> dict[str, list[str]]:
-    """Return the tests to look at, by what has happened to them."""
+    """Return the tests that need attention, under headings such as "Newly red"."""
     reds = list(context.blames) or history.having(Verdict.FAIL)
     reds.sort(key=lambda test: test in history.served)  # they have no reason of their own
     new_reds = _new_reds(history)

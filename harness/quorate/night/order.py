@@ -95,6 +95,7 @@ def _overdue_tests(tests: Sequence[Candidate], past: Past) -> Reasons:
     ages_s = {test: last_s.get(test.function, inf) for test in tests}
 
     def rank(test: Candidate) -> tuple[float, bool, bool]:
+        """Return the sort key of `test`: the longest wait first, then core and nightly tests."""
         return -ages_s[test], not test.is_core, "nightly" not in test.marks
 
     for test in sorted(tests, key=rank):
@@ -103,7 +104,7 @@ def _overdue_tests(tests: Sequence[Candidate], past: Past) -> Reasons:
 
 
 def fitting(tests: Sequence[Candidate], seconds: float) -> Iterator[Candidate]:
-    """Yield the tests in their order, without those for which the time does not suffice."""
+    """Yield those of `tests`, in their order, that together fit into `seconds`."""
     taken: set[tuple[str, str]] = set()
     for test in tests:
         if test.fault in taken or 0 < test.seconds <= seconds:

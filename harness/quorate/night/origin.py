@@ -44,7 +44,9 @@ class Origin:
 
     @classmethod
     def of(cls, request: Request) -> Self | None:
-        """Return the origin in pytest.ini; None if there is none, or this run has another plan.
+        """Return the nodes or files from which pytest.ini says to renew the twin, or None.
+
+        It is None too if this run has another plan.
 
         Raises:
             InputError: its settings have a mistake.
@@ -64,7 +66,10 @@ class Origin:
         return cls(nodes, login, paths, guests, _twin_of(project), request.reports)
 
     def renew(self, night: Night) -> Night:
-        """Renew the twin. Return the night with its files, or with why the last cluster stays."""
+        """Make the twin anew from the cluster's files, and return `night` with their name.
+
+        If that fails, the night says why the last cluster stays.
+        """
         night = night.but(silent=self._collect_from_nodes() if self.nodes else [])
         try:
             if not self.nodes or self.files[0].exists():
@@ -84,7 +89,10 @@ class Origin:
         return night
 
     def _vms_that_fit(self, files: Files, last: Files | None) -> list[str]:
-        """Return no VMs if all fit; else those that differ from `last`, and those of the twin."""
+        """Return the VMs that the twin of `files` is to boot; an empty list if all fit.
+
+        Those that differ from `last` and those of the present twin are preferred.
+        """
         lineup = Lineup.of(site := Site(files))
         if lineup.fits:
             return []
@@ -157,7 +165,10 @@ def _twin_of(project: Path) -> Path:
 
 
 def begin_night(request: Request, origin: Origin | None) -> Night:
-    """Return tonight, with today's files and their twin. A night that continues keeps its own."""
+    """Begin or continue tonight's night, renew the twin from `origin`, and return the night.
+
+    A night that continues keeps its own.
+    """
     answers = {"night.txt": NIGHT_SUMMARY, "night.html": PAGE}
     for name, kind in (answers | {"history.html": PAGE}).items():
         kind.check(request.reports / name)

@@ -64,7 +64,10 @@ class NightPlan:
         return [*fitting([*self.order], self.tests_s)] or [*self.order][:1]
 
     def as_built(self) -> Night:
-        """Return the night, and store it in its runs. Its image may have been built meanwhile."""
+        """Store the night with today's cluster in each of its runs, and return that night.
+
+        The cluster's image may have been built meanwhile.
+        """
         night = self.night.but(cluster=self.today.keep().folder.name) if self.today else self.night
         night.write_to_runs(self.request.reports)
         return night

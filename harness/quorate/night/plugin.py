@@ -69,7 +69,7 @@ def pytest_collection_finish(session: pytest.Session) -> None:
 
 @pytest.hookimpl(optionalhook=True, trylast=True)
 def pytest_xdist_node_collection_finished(node: Any) -> None:
-    """Mark a run with workers likewise."""
+    """Mark a run with xdist workers as the night's, once a worker has collected its tests."""
     _mark_run_as_nightly(node.config)
 
 

@@ -29,6 +29,7 @@ def rows_of_test(test: str, before: list[Judgement], after: list[Judgement]) -> 
 
 
 def _has_failure(results: Iterable[Judgement]) -> bool:
+    """Return whether one of `results` has the verdict FAIL."""
     return any(judged.verdict is Verdict.FAIL for judged in results)
 
 

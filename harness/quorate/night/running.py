@@ -78,9 +78,10 @@ def _run_in_batches(plan: NightPlan) -> dict[str, int]:
 def _run_parts(
     plan: NightPlan, tests: Sequence[Candidate], hours: Hours, labs: Labs
 ) -> Iterator[tuple[str, int]]:
-    """Run the tests, and then those that need a lab of their own. Without any, pytest chooses.
+    """Run the usual `tests` and then the slow ones, and yield each part's exit status.
 
-    Three runs of each red test would fill the minutes of a cluster that has two old mistakes.
+    The slow ones need a lab of their own. Without any tests, pytest chooses. Three runs of each red
+    test would fill the minutes of a cluster that has two old mistakes.
     """
     request, history = plan.request, History(plan.request.reports, plan.night.began)
     passed = {*history.judged} - {*history.reds}
@@ -111,7 +112,7 @@ def _run_parts(
 
 
 def _run_again(plan: NightPlan) -> None:
-    """Run the new reds on the last good cluster, and what may be chance again on both."""
+    """Rerun new failures on the last good cluster, and possibly random ones on both clusters."""
     request, project, today = plan.request, plan.project, plan.today
     if not (project and today):
         return
@@ -147,7 +148,10 @@ def _run_again(plan: NightPlan) -> None:
 
 
 def prove_night(plan: NightPlan, words: Sequence[str]) -> int:
-    """Test the broken clusters that were not caught within the last week."""
+    """Check that the tests catch deliberately broken clusters, and return the exit status.
+
+    Only the clusters that were not caught within the last week are tested.
+    """
     reports = plan.request.reports
     if nights.is_of_this_week(stamp := reports / ".proved"):
         return Exit.OK

@@ -44,12 +44,12 @@ class StoredRun:
 
     @property
     def served(self) -> Mapping[str, str]:
-        """For a test that had no fault of its own, the one in which it was judged."""
+        """Map each test that shared another test's fault to the id of that other test."""
         return self._results.served
 
     @property
     def damaged(self) -> str:
-        """The file that cannot be read, or ""."""
+        """The path of this run's file that cannot be read, or "" if all can."""
         return self._results.damaged
 
     def may_have_result_beyond(self, tests: Iterable[str]) -> bool:
@@ -66,10 +66,12 @@ class StoredRun:
 
     @cached_property
     def _outline(self) -> Outline:
+        """The names of the tests in this run's junit.xml, read without their verdicts."""
         return outline(self._run)
 
     @cached_property
     def _results(self) -> _Results:
+        """This run's verdicts, skips and shared faults, or else the file that is damaged."""
         run = self._run
         try:
             for name in (FACTS, PLAN):

@@ -95,6 +95,7 @@ def _first_names(tests: Sequence[str]) -> str:
 
 
 def _without_file(test: str) -> str:
+    """Return the id `test` without its file."""
     return test.split("::", 1)[-1]
 
 
@@ -133,6 +134,7 @@ def waiting_tests(history: History) -> str:
 
 
 def _functions_of(tests: Iterable[str]) -> set[str]:
+    """Return the ids of `tests` without their parameters, each once."""
     return {test.partition("[")[0] for test in tests}
 
 
@@ -175,12 +177,12 @@ def why_stale(context: NightContext) -> str:
 
 
 def changed_since(good: Night) -> str:
-    """Return the title of what has changed since a good night."""
+    """Return the heading "Changed since the last good night", with the date of `good`."""
     return f"Changed since the last good night ({good.began:%Y-%m-%d %H:%M})"
 
 
 def by_suite(tests: Sequence[str]) -> str:
-    """Return how many of these tests each suite has."""
+    """Return the number of `tests` in words, with the count of each suite in brackets."""
     counts = ", ".join(
         f"{count} of {name}" for name, count in Counter(map(suite_of, tests)).items()
     )
@@ -188,7 +190,7 @@ def by_suite(tests: Sequence[str]) -> str:
 
 
 def compared_with(history: History) -> str:
-    """Return what the last night was compared with."""
+    """Return in words which earlier results the last night of `history` was compared with."""
     if history.accepted:
         return f"the accepted results, the last of run {history.accepted[-1].name}"
     before = "the previous nightly run" if len(history.nights) > 1 else "nothing"

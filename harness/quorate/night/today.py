@@ -41,7 +41,7 @@ class Today:
         return bool(built and updates.lacks_security(self.sides.built, built))
 
     def keep(self) -> clusters.Kept:
-        """Store the cluster, with its versions once its image is built."""
+        """Store today's cluster in the reports, with its package versions if its image is built."""
         name = self.image.folder.name if self.image else ""
         versions = self.image.versions if self.image and self.image.folder.is_dir() else {}
         return clusters.keep(self.reports, self.sides.unchanged, name, versions)
@@ -69,7 +69,7 @@ def todays_cluster(request: Request, project: Project, night: Night) -> Today:
 
 
 def todays_image(state: State, plan: Plan, last: str) -> tuple[Image, str]:
-    """Return an image with the updates of the plan's sources, or else an old one and the reason.
+    """Return the nodes' image with today's updates and "", or an old image and the reason.
 
     `last` is the image of the last night. Without any image, the first test builds one.
     """
