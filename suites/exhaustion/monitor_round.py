@@ -10,15 +10,7 @@ from datetime import timedelta
 from typing import Self
 
 from lxml import etree
-from quorate import (
-    Cluster,
-    Condition,
-    Maintenance,
-    Node,
-    lab_time,
-    wait_until,
-)
-from quorate.faults.inject import Injector
+from quorate import Cluster, Condition, Injector, Maintenance, Node, wait_until
 
 STATUS = "cibadmin --query --scope status"
 ENDED_MONITORS = """
@@ -74,13 +66,16 @@ class MonitorRound:
             Timeout: a monitor has no result.
         """
         cluster = self._cluster
-        earliest_end_s = lab_time.now_s() + cluster.timers.membership_s
         self._maintenance.close()
 
+        def has_failed() -> bool:
+            return bool(cluster.last_seen.view.failures)
+
         def is_decided() -> bool:
-            if cluster.last_seen.view.failures:
-                return True
-            return lab_time.now_s() >= earliest_end_s and self._monitors <= self._ended()
+            return has_failed() or self._monitors <= self._ended()
+
+        membership = timedelta(seconds=cluster.timers.membership_s)
+        cluster.holds(while_holding, throughout=membership, until=has_failed)
 
         longest = cluster.topology.monitor("guest", "drbd", "ping", "fence", "other")
         limit = cluster.timings.patience + timedelta(seconds=longest.timeout_s)

@@ -66,7 +66,7 @@ def length_of_round_s(lab, clock, monkeypatch):
 
 
 def test_the_slowest_monitor_ends_the_round(length_of_round_s):
-    assert length_of_round_s(ends_s=40) == 40
+    assert 40 <= length_of_round_s(ends_s=40) < 40 + POLL.total_seconds()
 
 
 def test_a_quick_round_lasts_until_corosync_would_have_dropped_the_node(length_of_round_s, lab):
@@ -75,7 +75,7 @@ def test_a_quick_round_lasts_until_corosync_would_have_dropped_the_node(length_o
 
 
 def test_a_failed_monitor_ends_the_round(length_of_round_s):
-    assert length_of_round_s(ends_s=NEVER_S, fails_s=30) == 30
+    assert 30 <= length_of_round_s(ends_s=NEVER_S, fails_s=30) < 30 + POLL.total_seconds()
 
 
 def test_a_monitor_without_a_result_fails_the_test(length_of_round_s):
