@@ -49,10 +49,14 @@ class Sides:
 
     @property
     def timers(self) -> Timers:
-        """The timers from which the limits follow."""
+        """The timers from which the limits follow.
+
+        A new start delay counts at once: it makes a node's return later, but no outage longer.
+        """
         plans = self.limits_of or self.unchanged, self.changed
         old, new = (plan.topology.timers for plan in plans)
-        return old.with_starts_of(new)
+        boot_s = max(old.boot_s, self.changed.twin.start_delay_s)
+        return old.with_starts_of(new).model_copy(update={"boot_s": boot_s})
 
 
 def sides_of(changes: Sequence[Change], read: ReadPlan) -> Sides:

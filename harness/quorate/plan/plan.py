@@ -230,7 +230,7 @@ class Plan(Partial):
             "watchdog_s": self.fencing.watchdog_s,
             "guest_monitor_s": self.operations.guest_monitor_s * scale,
             "starts": most_on_a_node(vm.prefers for vm in self.vms),
-            "boot_s": timings.boot_delay_s,
+            "boot_s": max(timings.boot_delay_s, self.twin.start_delay_s),
             **(of_drbd if self.storage == "drbd" else {}),
             **(of_ping if self.ping.enabled else {}),
         }

@@ -53,7 +53,7 @@ class Timers(StrictModel):
     starts: int = 1
     """How many VMs, file systems and volume groups the loss of one node can start."""
     boot_s: float = 0
-    """From power-on until the kernel starts. No file of a cluster has it."""
+    """From power-on until Corosync may start: the wait for the firmware, or a start delay."""
 
     @property
     def membership_s(self) -> float:

@@ -5,7 +5,9 @@ from pathlib import Path
 
 import pytest
 from quorate.build.component import load_stack
+from quorate.build.sides import Sides
 from quorate.fixtures.stack.configuration import _wrappers
+from quorate.judge.derived_limits import limits_of
 from quorate.programs.quorate_edit.edit import digest
 from quorate.site import node_settings
 from quorate.site.collect import collect
@@ -70,3 +72,16 @@ def test_a_twin_with_drbds_script_has_no_wrapper_and_one_with_a_stand_in_says_so
     _, plan = twin_of(tmp_path / "own", "drbd.res | /usr/lib/drbd/crm-fence-peer.sh | /opt/mine")
     assert {*_wrappers(plan)} == {"east", "west"}
     assert "Your own fence-peer handler, which does not run in the twin" in reported(plan)
+
+
+@pytest.mark.parametrize(("delay_s", "limit_s"), [(12, 70), (62, 112)])
+def test_a_start_delay_beyond_the_boot_adds_to_the_limit_of_a_return(tmp_path, delay_s, limit_s):
+    """With a delay of 62 s, a sound twin had both replicas again after 77.5 s."""
+    for side in ("old", "new"):
+        (tmp_path / side).mkdir()
+    drop_in = DELAY.replace("sleep 12", f"sleep {delay_s}")
+    _, plain = twin_of(tmp_path / "old")
+    _, delayed = twin_of(tmp_path / "new", f"east/{drop_in}", f"west/{drop_in}")
+    of_a_gate = Sides((), plain, delayed, is_built=True).timers
+    for timers in (delayed.topology.timers, of_a_gate):
+        assert limits_of(timers)["power_cut"]["hit"]["redundant_again_s"] == limit_s
