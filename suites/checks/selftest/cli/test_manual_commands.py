@@ -55,7 +55,7 @@ def prepare_project(quorate):
         folder = run(Path("reports", name), {"test_cut": verdict_of_reads(20)})
         (folder / "junit.xml").write_text('<a><testcase classname="a" name="b" time="1"/></a>')
     collect_cluster("new")
-    Path("new/mail.xml").write_text(Path("new/mail.xml").read_text().replace(">4<", ">6<"))
+    Path("new/mail.xml").write_text(Path("new/mail.xml").read_text().replace(">4<", ">5<"))
     Path("kernel.yml").write_text("title: a kernel\nupgrade: [linux-image-amd64=6.1.195-1]\n")
     Path("debs").mkdir()
     Path("debs/drbd-utils.deb").touch()
