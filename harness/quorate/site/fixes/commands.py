@@ -11,6 +11,7 @@ from lxml import etree
 
 from quorate.programs.quorate_edit.edit import Edit
 from quorate.site.once import once
+from quorate.site.rules.options import META
 from quorate.site.site import Site
 
 Tool = Literal["pacemaker", "pcs", "crmsh"]
@@ -25,6 +26,8 @@ OF_RESOURCES = {
     "meta": "crm_resource -r {owner} --force --meta",
 }
 """Without `--force`, a meta attribute may go to the resource's clone, or to a group's members."""
+FORCED_PARAMETER = "crm_resource -r {owner} --force -p {name} -v {new}"
+"""Without `--force`, no parameter is set beside a meta attribute of the same name."""
 IN_PCS = {
     "property": "pcs property set {name}={new}",
     "attribute": "pcs node attribute {owner} {name}={new}",
@@ -82,6 +85,8 @@ def command(edit: Edit, tool: Tool = "pacemaker", fence_devices: Collection[str]
 
 def _form_for_value(edit: Edit, tool: Tool) -> str:
     """Return the template of the command that sets or deletes the value of `edit` with `tool`."""
+    if edit.kind == "param" and edit.new and edit.name in META.split():
+        return FORCED_PARAMETER
     forms = {"pcs": IN_PCS, "crmsh": IN_CRMSH}.get(tool, {})
     if edit.kind in forms and re.fullmatch(r"[\w.:]+", edit.new):
         return forms[edit.kind]

@@ -18,6 +18,8 @@ from quorate.survival.cib_edits import add_set
 
 Verb = Literal["stops", "demoted", "restarts", "moves", "migrates", "reloads", "promoted", "starts"]
 """The worst first."""
+WITHOUT_STATE = ("notify", "cancel")
+"""The operations whose results do not say whether a resource runs."""
 
 
 @dataclass(frozen=True)
@@ -168,9 +170,10 @@ def _outdate(history: Element) -> None:
 
     The scheduler sees that by a digest. A real one also tells it whether the agent can reload.
     """
-    if not len(history) or any(result.get("op-digest") for result in history):
+    results = [result for result in history if result.get("operation") not in WITHOUT_STATE]
+    if not results or any(result.get("op-digest") for result in results):
         return
-    last = max(history, key=lambda result: score(result.get("call-id")))
+    last = max(results, key=lambda result: score(result.get("call-id")))
     if last.get("operation") == "monitor" and last.get("rc-code") in ("0", "8"):
         start = etree.SubElement(history, "lrm_rsc_op", {str(k): str(v) for k, v in last.items()})
         start.attrib.update({"id": "quorate-outdated", "op-digest": "0" * 32})

@@ -21,7 +21,9 @@ from suites.checks.selftest.fixes.drawn import Cluster, settle
 from suites.checks.selftest.fixes.node import meaning
 
 pytestmark = pytest.mark.programs
-SEEDS = range(int(os.environ.get("STEPS_SEEDS", "2")))
+TELLING_SEEDS = {4, 6}
+"""A replica's restart after another; a parameter that is named as a meta attribute."""
+SEEDS = sorted({*range(int(os.environ.get("STEPS_SEEDS", "2"))), *TELLING_SEEDS})
 WORDS = {
     "start": r"Starts on|and starts on|Restarts",
     "stop": r"Stops on|Restarts",
