@@ -132,14 +132,14 @@ def _booted_resources(plan: Plan | None) -> set[str]:
     return {name for guest in (plan.guests.values() if plan else ()) for name in guest.resources}
 
 
-def moves_by_hand(old: Site, new: Site) -> dict[str, str]:
+def manual_moves(old: Site, new: Site) -> dict[str, str]:
     """Return how the commands of a change move each resource by hand."""
     return {name: how for name, how in new.read.moves.items() if old.read.moves.get(name) != how}
 
 
 def _edits_of_moves(old: Site, new: Site, plan: Plan | None) -> Iterator[Edit]:
     """Yield each resource that the commands of the change move by hand."""
-    for name, how in moves_by_hand(old, new).items():
+    for name, how in manual_moves(old, new).items():
         is_real = any(member.id in _booted_resources(plan) for member in new.cib.members(name))
         why = "" if is_real else "the twin does not run that resource"
         yield Edit([name, "move"], f"{name} is moved {how}".strip(), [], [], why)

@@ -104,7 +104,7 @@ def rows_and_twins(
         rows.append(Row("twin", Standing.UNKNOWN, str(error)))
         return [*rows, *parts.rows_of_sites(fixed or old, new, None)], None
 
-    sides, moves = twins.sides, parts.moves_by_hand(old, new)
+    sides, moves = twins.sides, parts.manual_moves(old, new)
     twins = replace(twins, moved=[member.id for name in moves for member in new.cib.members(name)])
     rows += map(_row_of_move, moves)
     part_rows = [*parts.rows_of_sites(fixed or old, new, sides)]

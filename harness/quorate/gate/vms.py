@@ -109,9 +109,7 @@ def concerned_vms(
         if edit.name[1] in definitions.IN_A_TWIN:
             alike.setdefault(edit.like or edit.label, []).append(str(edit.name[0]))
     groups = [vms for names in alike.values() if (vms := lineup.owners(names))]
-    moved = (
-        member.id for name in parts.moves_by_hand(old, new) for member in new.cib.members(name)
-    )
+    moved = (member.id for name in parts.manual_moves(old, new) for member in new.cib.members(name))
     return [
         *([name] for name in lineup.owners(moved)),
         *(vms for vms in groups if len(vms) < len(lineup.vms)),

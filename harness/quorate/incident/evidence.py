@@ -24,7 +24,7 @@ class Evidence:
     def __init__(self, lines: Iterable[Line], inputs: Inputs, faults: Iterable[Fact] = ()) -> None:
         self.inputs = inputs
         ordered = sorted(lines, key=TIME)
-        self.names = _pacemaker_names(ordered)
+        self.names = _node_names_by_host(ordered)
         self._lines: dict[str, list[Line]] = defaultdict(list)
         self._facts_and_errors: dict[Kind, list[Fact]] = defaultdict(list)
         self._indexes: dict[tuple[object, ...], dict[tuple[str, ...], list[Fact]]] = {}
@@ -106,7 +106,7 @@ def _facts_and_errors(lines: Iterable[Line]) -> Iterator[Fact]:
             yield Fact(Kind.ERROR, line, line.node, line.agent_of, line.shape[1])
 
 
-def _pacemaker_names(lines: Sequence[Line]) -> dict[str, str]:
+def _node_names_by_host(lines: Sequence[Line]) -> dict[str, str]:
     """Return Pacemaker's name for each host name. A node logs the results of its own operations."""
     named: dict[str, str] = {}
     results: dict[str, Counter[str]] = defaultdict(Counter)

@@ -17,7 +17,7 @@ from quorate.plan import elements
 from quorate.plan.plan import NETWORKS, Plan
 
 
-def _look_up(value: str, parts: Mapping[str, elements.Named], what: str) -> object:
+def _node_or_guest(value: str, parts: Mapping[str, elements.Named], what: str) -> object:
     """Return the node or guest named `value` among `parts`. `what` names its kind in an error."""
     if value not in parts:
         raise ValueError(f"the plan has no {what} {value!r}, it has {', '.join(parts)}")
@@ -35,7 +35,7 @@ def _plan_in_context(info: ValidationInfo) -> Plan:
 def _resolve_node(value: object, info: ValidationInfo) -> object:
     """Return the plan's node if `value` is a name, and else `value` itself."""
     return (
-        _look_up(value, _plan_in_context(info).topology.machines, "node")
+        _node_or_guest(value, _plan_in_context(info).topology.machines, "node")
         if isinstance(value, str)
         else value
     )
@@ -44,7 +44,7 @@ def _resolve_node(value: object, info: ValidationInfo) -> object:
 def _resolve_guest(value: object, info: ValidationInfo) -> object:
     """Return the plan's guest if `value` is a name, and else `value` itself."""
     return (
-        _look_up(value, _plan_in_context(info).topology.guests, "guest")
+        _node_or_guest(value, _plan_in_context(info).topology.guests, "guest")
         if isinstance(value, str)
         else value
     )

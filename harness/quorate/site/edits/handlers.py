@@ -31,7 +31,7 @@ USE_SAME_NAMES = (
 )
 
 
-def held_writes(site: Site, drbd: Drbd) -> Edits:
+def fencing_policy_edits(site: Site, drbd: Drbd) -> Edits:
     """Yield the edits that hold the writes of `drbd` until its lost peer is fenced or banned."""
     _require_clone(site, drbd)
     if site.cibs and not _replicas_of(site, drbd):

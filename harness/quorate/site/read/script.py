@@ -117,7 +117,9 @@ class Script:
         arguments = Arguments.of(call.command.words[1:])
         if self._pushes.follow(place, arguments, call.command.output):
             return
-        label, change, arguments = commands.look_up(self._adapt_move_to_version(place, arguments))
+        label, change, arguments = commands.find_command(
+            self._adapt_move_to_version(place, arguments)
+        )
         if not change or not self._take_branch(place, label, call):
             return
         texts = [*arguments.words, *(text for name, text in arguments.flags.items() if name != "f")]

@@ -6,7 +6,7 @@ from itertools import combinations, product
 
 from quorate.site.drbd import replication
 from quorate.site.edits.fix import FixLabel
-from quorate.site.edits.handlers import held_writes
+from quorate.site.edits.handlers import fencing_policy_edits
 from quorate.site.names import quotable
 from quorate.site.remedy import Code
 from quorate.site.rules import proofs
@@ -34,7 +34,9 @@ def drbd_does_not_fence(site: Site) -> Hits:
     """
     for drbd, link in replication.resources_with_links(site):
         if link.tells("fencing") and not link.fences and not replication.has_quorum_rule(drbd):
-            yield missing_option_hit(site, link, "fencing", partial(held_writes, site, drbd))
+            yield missing_option_hit(
+                site, link, "fencing", partial(fencing_policy_edits, site, drbd)
+            )
 
 
 @rule("error", "An isolated primary", stops="splits", fix=HOLD_WRITES, proved_by=proofs.ISOLATION)
@@ -59,7 +61,7 @@ def isolated_primary_writes(site: Site) -> Hits:
             option = "fence-peer"
         else:
             continue
-        hit = option_hit(link, option, partial(held_writes, site, drbd))
+        hit = option_hit(link, option, partial(fencing_policy_edits, site, drbd))
         yield replace(hit, names={"FILE": "fence-peer" if is_8 else None})
 
 
@@ -113,4 +115,4 @@ def two_primaries_go_on(site: Site) -> Hits:
     """
     for drbd, link in replication.resources_with_links(site):
         if link.two_primaries and link["fencing"].value == "resource-only":
-            yield option_hit(link, "fencing", partial(held_writes, site, drbd))
+            yield option_hit(link, "fencing", partial(fencing_policy_edits, site, drbd))

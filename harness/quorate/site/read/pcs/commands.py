@@ -110,7 +110,7 @@ NO_CHANGE = re.compile(
 KEYWORDS = {word for name in CHANGES for word in name.split()}
 
 
-def look_up(arguments: Arguments) -> tuple[str, Change | None, Arguments]:
+def find_command(arguments: Arguments) -> tuple[str, Change | None, Arguments]:
     """Return a pcs command's label for messages, the function that applies it, and its arguments.
 
     The function is None if the command changes nothing.
@@ -132,7 +132,7 @@ def look_up(arguments: Arguments) -> tuple[str, Change | None, Arguments]:
 
 def is_known_change(arguments: Arguments) -> bool:
     """Return whether `arguments` begin with the name of a command that changes a configuration."""
-    return look_up(arguments)[1] not in (None, _refuse_unknown_command)
+    return find_command(arguments)[1] not in (None, _refuse_unknown_command)
 
 
 def is_in_cib(label: str) -> bool:
