@@ -76,7 +76,7 @@ def test_a_twin_with_drbds_script_has_no_wrapper_and_one_with_a_stand_in_says_so
 
 @pytest.mark.parametrize(("delay_s", "limit_s"), [(12, 70), (62, 112)])
 def test_a_start_delay_beyond_the_boot_adds_to_the_limit_of_a_return(tmp_path, delay_s, limit_s):
-    """With a delay of 62 s, a sound twin had both replicas again after 77.5 s."""
+    """A sound node needs 16 s after its delay. One that resyncs at 250 KiB/s must still fail."""
     for side in ("old", "new"):
         (tmp_path / side).mkdir()
     drop_in = DELAY.replace("sleep 12", f"sleep {delay_s}")
@@ -85,3 +85,5 @@ def test_a_start_delay_beyond_the_boot_adds_to_the_limit_of_a_return(tmp_path, d
     of_a_gate = Sides((), plain, delayed, is_built=True).timers
     for timers in (delayed.topology.timers, of_a_gate):
         assert limits_of(timers)["power_cut"]["hit"]["redundant_again_s"] == limit_s
+        slow_resync_s = 20 * 1024 / 250
+        assert timers.boot_s + 16 < limit_s < timers.boot_s + slow_resync_s

@@ -129,7 +129,7 @@ def test_an_edit_keeps_links_mode_and_owner_and_is_whole_or_not_made(tmp_path, m
 
 def test_edits_at_the_same_time_lose_nothing(tmp_path):
     def slowly_add_line(text):
-        time.sleep(0.01)
+        time.sleep(0.01)  # without the lock, another edit would read the old text now
         return add_line(text)
 
     with ThreadPoolExecutor(8) as pool:
