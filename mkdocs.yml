@@ -38,6 +38,7 @@ nav:
       - explain.md
   - Tests:
       - verdicts.md
+      - judging.md
       - lab.md
       - own-suite.md
   - Procedures:
@@ -57,5 +58,6 @@ nav:
       - reference/fixtures.md
   - About:
       - tested.md
+      - stability.md
       - CONTRIBUTING.md
       - CHANGELOG.md

@@ -93,7 +93,7 @@ def test_the_handwritten_pages_can_be_read_in_an_evening(monkeypatch):
     monkeypatch.syspath_prepend(CHECKOUT / "docs/site")
     generated = {f"docs/{name}" for name in import_module("reference").pages()}
     pages = (p for p in PAGES if name_of(p) not in {*generated, "CHANGELOG.md", "CONTRIBUTING.md"})
-    assert sum(len(page.read_text("utf-8").split()) for page in pages) <= 24_000
+    assert sum(len(page.read_text("utf-8").split()) for page in pages) <= 25_800
 
 
 def test_limits_as_the_manual_shows_them_have_an_effect(tmp_path):
