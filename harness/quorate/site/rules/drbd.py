@@ -34,7 +34,10 @@ FLUSH = FixLabel(
 )
 DETACH = FixLabel("Detach a disk that fails")
 DROP_SLOW_PEER = FixLabel("Drop a secondary whose disk hangs after three timeouts")
-RESYNC_RATE = FixLabel("Keep a resync at 30 MiB/s or more, a third of a link of 1 Gbit/s")
+RESYNC_RATE = FixLabel(
+    "Keep a resync at 30 MiB/s or more, a third of a link of 1 Gbit/s",
+    "A resync takes that from the writes of the VMs. For a slower link or disk, it is too much.",
+)
 
 
 @rule("error", fix=PROTOCOL_C)

@@ -8,7 +8,7 @@ from pathlib import PurePosixPath
 from quorate.site import node_settings
 from quorate.site.drbd import tiebreakers
 from quorate.site.edits.cib import bounded, cluster_option
-from quorate.site.edits.fix import Edit, Edits, FixLabel
+from quorate.site.edits.fix import Edit, Edits, FixLabel, Price
 from quorate.site.edits.node_files import drop_in_path, node_file, nodes_with_file, nodes_with_vms
 from quorate.site.read.cib import INFINITY, Resource, score
 from quorate.site.remedy import Code
@@ -146,6 +146,7 @@ def _longer_shutdown(site: Site) -> Edits:
     longest_stop_s = max(guest.timeout_s("stop") for guest in _guests_with_sensible_stop(site))
     wait_s = bounded(max(USUAL_ESCALATION_S, ceil(2 * longest_stop_s)))
     if site.options["shutdown-escalation"].seconds(USUAL_ESCALATION_S) < wait_s:
+        yield Price("A shutdown that hangs ends later. Pacemaker's manual keeps that for experts.")
         yield from cluster_option(site, "shutdown-escalation", f"{wait_s}s")
     text = f"[Service]\nTimeoutStopSec={wait_s + 600}s\n"
     yield from node_file(

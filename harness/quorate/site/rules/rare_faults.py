@@ -21,7 +21,10 @@ WAIT_FOR_FENCING_FILE = "/etc/systemd/system/corosync.service.d/wait-for-fencing
 """Late by its name, so that its TimeoutStartSec wins over that of a shorter start delay."""
 
 PROBE_THE_MTU = FixLabel("Let TCP send smaller packets when large ones are lost")
-START_DEVICE_AGAIN = FixLabel("Start a fence device again a minute after it has failed")
+START_DEVICE_AGAIN = FixLabel(
+    "Start a fence device again a minute after it has failed",
+    "Pacemaker's manual advises hours: a busy cluster may forget a failure before it acts on it.",
+)
 WAIT_FOR_FENCING = FixLabel(
     "Start Corosync at a boot only when a fencing must have been confirmed",
     "After each boot, a node joins no sooner than the STONITH timeout, by default a minute.",

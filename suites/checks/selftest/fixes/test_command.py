@@ -147,8 +147,8 @@ def test_collected_files_are_fixed_as_collect_would_show_them_afterwards(tmp_pat
     fixes = {one.rule: one for one in folder.read(tmp_path / "new").fixes}
     assert fixes.keys() >= {"slow-peer-holds-writes", "corosync-killable", "wrapper-outdated"}
     assert {edit.nodes for edit in fixes["wrapper-outdated"].edits} == {("bravo",)}
-    choices = OF_THE_OLD_LAB - {"fence-device-stays-stopped"}
-    assert (done.code, {rule for rule, _ in found(tmp_path / "new")}) == (0, choices), done.out
+    left = {rule for rule, _ in found(tmp_path / "new")}
+    assert (done.code, left) == (0, OF_THE_OLD_LAB), done.out
 
 
 def as_archive(cluster):

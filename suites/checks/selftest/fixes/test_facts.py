@@ -126,7 +126,7 @@ def test_pacemaker_gets_no_setting_that_it_does_not_know(tmp_path, version, kind
     assert fix_of("fencing-gives-up", tmp_path).kind == kind
 
 
-@pytest.mark.parametrize(("section", "kind"), [("syncer { rate 40M; }", "by hand"), ("", "plain")])
+@pytest.mark.parametrize(("section", "kind"), [("syncer { rate 40M; }", "by hand"), ("", "choice")])
 def test_a_file_of_drbd_8_3_gets_no_option_in_the_form_of_8_4(tmp_path, section, kind):
     edited(tmp_path, "drbd.res | c-min-rate 30M; |", f"drbd.res | internal; | internal; {section}")
     assert fix_of("resync-slow", tmp_path).kind == kind
@@ -149,7 +149,13 @@ def test_a_stop_of_a_day_is_the_mistake_and_no_fix_waits_for_it(tmp_path):
     assert [hit.subject.resource for hit in hits_of("timeout-too-long", day)] == ["shop"]
     assert hits_of("stop-outlasts-node", day) == []
     assert fix_of("stop-outlasts-node", with_stop_timeout(tmp_path / "2h", "2h")).kind == "by hand"
-    assert fix_of("stop-outlasts-node", with_stop_timeout(tmp_path / "1h", "1h")).kind == "plain"
+    assert fix_of("stop-outlasts-node", with_stop_timeout(tmp_path / "1h", "1h")).kind == "choice"
+
+
+def test_a_longer_stop_is_plain_if_only_systemd_must_wait_longer(tmp_path):
+    vm = "crm.txt | | primitive shop VirtualDomain op stop timeout=1h"
+    edited(tmp_path, vm, "crm.txt | | property shutdown-escalation=2h")
+    assert fix_of("stop-outlasts-node", tmp_path).kind == "plain"
 
 
 @pytest.mark.parametrize(("agent", "count"), [("ocf:pacemaker:ping", 0), ("Filesystem", 1)])

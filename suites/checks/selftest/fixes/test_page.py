@@ -51,9 +51,9 @@ def test_a_node_that_was_lost_before_refuses_no_fix_and_gets_no_step(quorate):
     cib.find("status/node_state").attrib.update({"in_ccm": "false", "crmd": "offline"})
     cib.getroot().set("have-quorum", "0")
     cib.write(file)
-    assert "fixes 2 of these findings" in words(quorate("check", "cluster"))
+    assert "fixes 1 of these findings" in words(quorate("check", "cluster"))
     quorate("check", "cluster", "--fixes", "new")
-    assert written_rules() == {"fencing-gives-up", "fence-device-stays-stopped"}
+    assert written_rules() == {"fencing-gives-up"}
     assert set(re.findall(r"\nOn (\w+):", Path("new/fixes/steps.md").read_text())) == {"elm"}
 
 
