@@ -44,7 +44,7 @@ def _explanation(name: str) -> str:
         return _explain_invariant(invariant[1])
     if name not in RULES and (cause := _explain_known_cause(name)):
         return cause
-    return "\n".join(line[2:] for line in rule_lines(rule_named(name)))
+    return "\n".join(rule_lines(rule_named(name)))
 
 
 def _explain_known_cause(name: str) -> str:

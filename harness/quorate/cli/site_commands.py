@@ -3,7 +3,7 @@
 import json
 import re
 import shlex
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from functools import partial
 from pathlib import Path
 from typing import Annotated, Literal
@@ -15,11 +15,13 @@ from quorate.cli.output import print_json, progress, write
 from quorate.errors import Exit, InputError, LabError, one_line
 from quorate.outputs import SARIF
 from quorate.report import site_check as report, site_data, site_fixes, site_words
+from quorate.report.site_instructions import fixes_command
 from quorate.site.check.check import STDIN, BrokenRule, Checked, check, clusters
 from quorate.site.check.compare import Difference, both_sides, compare
 from quorate.site.check.fixing import Fixed, fixed
 from quorate.site.collect.collect import Login, fetch, login_command, save_visits
 from quorate.site.fixes import folder
+from quorate.site.read.files import Files
 from quorate.site.rules.catalogue import SEVERITIES
 from quorate.text import named
 lazy from quorate.site.drbd.fence_peer import wrapper
@@ -41,6 +43,9 @@ _FIXES = typer.Option(
 )
 _CHOOSE = typer.Option(metavar="RULE", help="With --fixes, also a fix that has a price; or `all`.")
 _FORECAST = typer.Option(help="Say what each loss of a node will do.")
+_VERBOSE = typer.Option(
+    "--verbose", "-v", help="Explain each finding, and add all forecasts and the inventory."
+)
 _HOSTS = typer.Argument(metavar="HOST", help="Nodes, as for ssh: root@alpha.")
 _INTO = typer.Option(metavar="FOLDER", file_okay=False, help="A new folder for the files.")
 SSH = typer.Option(metavar="COMMAND", help="The program that logs in, with its options.")
@@ -70,6 +75,7 @@ def check_files(
     as_json: Json = False,
     fixes: Annotated[Path | None, _FIXES] = None,
     choose: Annotated[list[str] | None, _CHOOSE] = None,
+    verbose: Annotated[bool, _VERBOSE] = False,
 ) -> None:
     """Find mistakes in the files of a cluster, and forecast its failovers.
 
@@ -83,26 +89,49 @@ def check_files(
         raise InputError("--fixes takes no --against; compare NEW with the files afterwards")
     progress("reading standard input, until Ctrl-D" if STDIN in paths else "reading the files")
     difference = compare(*both_sides(paths, against), forecast=forecast) if against else None
+    cluster_files = [] if difference else clusters(paths)
+    writer = fixes_command(paths) if len(cluster_files) == 1 else ""
     if fixes:
         done = _write_fixes(
-            paths, fixes, choose or (), as_json=as_json, forecast=forecast and bool(page)
+            cluster_files,
+            paths,
+            fixes,
+            choose or (),
+            as_json=as_json,
+            forecast=forecast and bool(page),
         )
         sites, left = [done.before], done.findings
     else:
-        sites = _check_and_print(paths, difference, as_json=as_json, forecast=forecast)
+        sites = [difference.new] if difference else _check_each(cluster_files, forecast=forecast)
         left = [finding for checked in sites for finding in checked.of(*SEVERITIES)]
+        if as_json:
+            print_json({"clusters": [site_data.plain(checked, difference) for checked in sites]})
+        else:
+            view = report.View(
+                with_verdict=forecast and not difference,
+                is_short=not (verbose or difference),
+                explained=_failing_levels(fail_on) or ("error",),
+                writer=writer,
+            )
+            _print_checks(sites, difference, view)
     if page:
-        report.write_check(sites, page, difference)
+        report.write_check(sites, page, difference, writer)
     if sarif:
         SARIF.write(sarif, json.dumps(site_data.sarif(sites), indent=1) + "\n")
     _exit_unless_sound(sites, left, fail_on)
 
 
 def _write_fixes(
-    paths: list[Path], new: Path, chosen: Sequence[str], *, as_json: bool, forecast: bool
+    cluster_files: list[Files],
+    paths: list[Path],
+    new: Path,
+    chosen: Sequence[str],
+    *,
+    as_json: bool,
+    forecast: bool,
 ) -> Fixed:
     """Write a fixed copy of the cluster in `paths` into the folder `new`, and print the fixes."""
-    first, *others = clusters(paths)
+    first, *others = cluster_files
     if others:
         raise InputError(f"--fixes: {first.name} and {others[0].name} are two clusters; name one")
     with folder.renewed(new, paths) as into:
@@ -119,44 +148,40 @@ def _write_fixes(
     return done
 
 
-def _check_and_print(
-    paths: list[Path], difference: Difference | None, *, as_json: bool, forecast: bool
-) -> list[Checked]:
-    """Check each cluster in `paths`, or take the new side of `difference`, and print it."""
+def _check_each(cluster_files: list[Files], *, forecast: bool) -> list[Checked]:
+    """Return the check of each cluster in `cluster_files`, and show the progress."""
     sites = []
-    with_verdict = forecast and not difference
-    for checked in (
-        [difference.new] if difference else _check_each_cluster(paths, forecast=forecast)
-    ):
-        sites.append(checked)
-        if not as_json:
-            lines = report.text(checked, difference, with_verdict=with_verdict)
-            write("\n".join(map(one_line, lines)))
-    if as_json:
-        print_json({"clusters": [site_data.plain(checked, difference) for checked in sites]})
-        return sites
-    for *numbers, name in report.counts(sites):
-        write(" ".join(f"{number:>7}" for number in numbers) + f"  {one_line(name)}")
-    if with_verdict:
-        for checked in sites:
-            cluster = f"{checked.site.files.name}: " if len(sites) > 1 else ""
-            write(one_line(cluster + site_words.conclusion(checked)))
+    for files in cluster_files:
+        progress(f"checking {len(files.sources)} files of {files.name}")
+        sites.append(check(files, forecast=forecast))
     return sites
 
 
-def _check_each_cluster(paths: list[Path], *, forecast: bool) -> Iterator[Checked]:
-    """Yield the check of each cluster in `paths`, and show the progress."""
-    for files in clusters(paths):
-        progress(f"checking {len(files.sources)} files of {files.name}")
-        yield check(files, forecast=forecast)
+def _print_checks(sites: list[Checked], difference: Difference | None, view: report.View) -> None:
+    """Print the text for each of `sites`. If the first lines scroll away, the verdicts end it."""
+    lines = []
+    for checked in sites:
+        lines += [*report.text(checked, difference, view), ""]
+    if len(sites) > 1:
+        for *numbers, name in report.counts(sites):
+            lines.append(" ".join(f"{number:>7}" for number in numbers) + f"  {name}")
+    if view.with_verdict and (len(sites) > 1 or len(lines) > report.SCREEN):
+        for checked in sites:
+            cluster = f"{checked.site.files.name}: " if len(sites) > 1 else ""
+            lines += report.wrapped([cluster + site_words.conclusion(checked)], 0)
+    write("\n".join(map(one_line, lines)).rstrip("\n"))
+
+
+def _failing_levels(fail_on: Level) -> Sequence[str]:
+    """Return the severities for which `--fail-on` ends the command with 1."""
+    return () if fail_on == "never" else SEVERITIES[: SEVERITIES.index(fail_on) + 1]
 
 
 def _exit_unless_sound(sites: list[Checked], findings: list[BrokenRule], fail_on: Level) -> None:
     """End with 1 for a finding of the level `fail_on` or worse, and with 11 for a failed check."""
     if fail_on == "never":
         return
-    failing_levels = SEVERITIES[: SEVERITIES.index(fail_on) + 1]
-    if any(finding.rule.severity in failing_levels for finding in findings):
+    if any(finding.rule.severity in _failing_levels(fail_on) for finding in findings):
         raise typer.Exit(Exit.FAILED)
     if failed := [line for checked in sites for line in checked.failed]:
         raise LabError(failed[0])

@@ -4,12 +4,15 @@ import re
 import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import starmap
 from pathlib import Path
 
 from quorate.errors import one_line
 from quorate.programs.quorate_edit.edit import IN_CIB
 from quorate.report import site_words
-from quorate.report.site_check import wrapped
+from quorate.report.site_changes import Change
+from quorate.report.site_check import instruction_lines, wrapped
+from quorate.report.site_instructions import Instruction, instructions_for, instructions_in
 from quorate.site.check.fixing import Fixed
 from quorate.site.edits.fix import Fix
 from quorate.site.fixes import copy_files, folder as files
@@ -18,9 +21,9 @@ from quorate.site.fixes.commands import fence_devices_of, tool_of
 from quorate.site.fixes.diff import diff
 from quorate.site.fixes.steps import Block, Step, steps_of
 from quorate.site.fixes.withheld import why_withheld
-from quorate.site.fixes.words import listed
 from quorate.site.forecast.simulation import Moment, present
 from quorate.site.read.reports import FIXES
+from quorate.site.remedy import for_tool
 from quorate.site.rules.catalogue import RULES
 
 HOW = """\
@@ -32,7 +35,7 @@ Copy this folder to each node, and work in it as root in bash. Never copy the ot
 {new} to a node: their passwords may be masked.
 
 Paste each block whole, with its parentheses, on the nodes that it names, one after the other. A
-block ends at its first failure. **Then stop on all nodes:** mend the cause and paste that block
+block ends at its first failure. **Then stop on all nodes:** fix the cause and paste that block
 again, or take the steps back.
 
 Each `quorate-edit` compares the old value, changes it, and checks the new one. If it finds the new
@@ -54,6 +57,7 @@ Fetch the cluster again. The findings above must be gone.
 ## Undo
 
 Take the steps back in this order. An undo also works after half of its step."""
+BY_HAND = "By hand"
 NOT_ASKED = "What Pacemaker stops or moves is not known: that needs all of `cibadmin -Q`"
 
 
@@ -94,10 +98,15 @@ def text(fixed: Fixed, paths: Sequence[Path], new: Path) -> Iterator[str]:
     yield f"{site_words.name(fixed.before)}: {done if fixed.fixes else 'no fix was written'}"
     for title, lines in _sections(fixed, written_steps(fixed)):
         yield from ("", title, *wrapped(lines, 2))
+    if manual_fixes := _manual_fixes(fixed):
+        yield from ("", BY_HAND)
+    for finding, remedy in manual_fixes:
+        yield from (*wrapped([finding], 2), *instruction_lines(remedy, 4))
     if fixed.fixes:
         yield ""
         yield f"The steps for the running cluster, with their undo: {new / FIXES / files.PAGE}"
-        yield f"Prove them on a twin first: {_gate_command(paths, new)}"
+        yield "Quorate has changed nothing on the cluster. To prove the fixes on its twin, type:"
+        yield f"    {_gate_command(paths, new)}"
 
 
 def _sections(fixed: Fixed, steps: Sequence[Step]) -> list[tuple[str, list[str]]]:
@@ -105,18 +114,21 @@ def _sections(fixed: Fixed, steps: Sequence[Step]) -> list[tuple[str, list[str]]
     left = fixed.left
     choices = [fix for fix in left if fix.edits]
     sections = {
-        "Fixed": [
+        "Fixed in the copy": [
             *_lines_by_title(fixed.fixes),
             *_uncovered_findings(fixed),
             *_fixed_on_the_way(fixed, left),
         ],
-        "Also set, since the files do not show it": _lines_by_title(fixed.fixes, are_shown=False),
-        "When it is applied": _effects(fixed, steps),
-        "Your choice: add --choose RULE, or --choose all": _lines_by_title(choices),
-        "Your choice too, since the files do not show it; `quorate collect` would": _lines_by_title(
-            choices, are_shown=False
+        "Precautions in the copy, which the nodes may have already": _lines_by_title(
+            fixed.fixes, are_shown=False
         ),
-        "By hand": [_manual_fix_line(fixed, fix) for fix in left if not (fix.edits or fix.follows)],
+        "When it is applied": _effects(fixed, steps),
+        "Not fixed, because each has a price; add --choose RULE or --choose all": _lines_by_title(
+            choices
+        ),
+        "Precautions that the nodes may lack (`quorate collect` finds out); --choose adds them": (
+            _lines_by_title(choices, are_shown=False)
+        ),
     }
     return [(title, lines) for title, lines in sections.items() if lines]
 
@@ -133,12 +145,12 @@ def _uncovered_findings(fixed: Fixed) -> Iterator[str]:
 
 
 def _fixed_on_the_way(fixed: Fixed, left: Sequence[Fix]) -> list[str]:
-    """Return a line with the findings that go without a fix of their own, if there are any."""
+    """Return a line for each finding that is cleared without a fix of its own."""
     mentioned = {fix.rule for fix in (*fixed.fixes, *left)}
     gone = fixed.difference.gone if fixed.difference else []
     rules = dict.fromkeys(finding.rule.name for finding in gone)
     others = [rule for rule in rules if rule not in mentioned]
-    return [f"With them goes {listed(others)}."] if others else []
+    return [f"These fixes also clear: {RULES[rule].title.rstrip('.')} [{rule}]." for rule in others]
 
 
 def _effects(fixed: Fixed, steps: Sequence[Step]) -> list[str]:
@@ -172,15 +184,31 @@ def _lines_by_title(fixes: Sequence[Fix], *, are_shown: bool = True) -> list[str
     return lines
 
 
-def _manual_fix_line(fixed: Fixed, fix: Fix) -> str:
-    """Return the line for a `fix` that is left to the administrator, with the reason and remedy."""
+def _manual_fixes(fixed: Fixed) -> list[tuple[str, list[Instruction]]]:
+    """Return the finding and the remedy for each fix that is left to the administrator."""
+    return [_manual_fix(fixed, fix) for fix in fixed.left if not (fix.edits or fix.follows)]
+
+
+def _manual_fix(fixed: Fixed, fix: Fix) -> tuple[str, list[Instruction]]:
+    """Return the line that names the finding of `fix` and why it is left, and the remedy."""
+    site = fixed.before.site
     finding = next((finding for finding in fixed.findings if finding.rule.name == fix.rule), None)
     rule = finding.rule if finding else RULES[fix.rule]
     reason = f" No fix is written, because {fix.by_hand}." if fix.by_hand else ""
-    remedy = rule.instead
-    if finding and (not finding.fix.edits or why_withheld(fixed.before.site, finding.fix.edits)):
-        remedy = " ".join(finding.remedies)
-    return f"{rule.severity}: {rule.title.rstrip('.')} [{rule.name}].{reason} {remedy}"
+    remedy = instructions_in(for_tool(rule.instead, tool_of(site)))
+    if finding and (not finding.fix.edits or why_withheld(site, finding.fix.edits)):
+        remedy = instructions_for(fixed.before, Change(1, [finding], [*finding.fix.edits]))
+    return f"{rule.severity}: {rule.title.rstrip('.')} [{rule.name}].{reason}", remedy
+
+
+def _manual_fix_as_markdown(finding: str, remedy: list[Instruction]) -> str:
+    """Return the item of a Markdown list for `finding`, with the commands of `remedy` as blocks."""
+    paragraphs = [f"- {_as_text_with_code(finding)}"]
+    for sentences, commands in remedy:
+        paragraphs.append(f"  {_as_text_with_code(sentences)}")
+        if commands:
+            paragraphs.append("\n".join(f"      {one_line(command)}" for command in commands))
+    return "\n\n".join(paragraphs)
 
 
 def _gate_command(paths: Sequence[Path], new: Path) -> str:
@@ -195,6 +223,9 @@ def _page(fixed: Fixed, steps: Sequence[Step], paths: Sequence[Path], new: Path)
     for title, lines in _sections(fixed, steps):
         yield f"## {title}"
         yield "\n".join(f"- {_as_text_with_code(line)}" for line in lines)
+    if manual_fixes := _manual_fixes(fixed):
+        yield f"## {BY_HAND}"
+        yield from starmap(_manual_fix_as_markdown, manual_fixes)
     yield "## Before you begin"
     yield HOW.format(gate=one_line(_gate_command(paths, new)), new=_as_text(str(new)))
     numbered = [*enumerate(steps, start=1)]

@@ -11,12 +11,12 @@ from quorate.site.fencing import levels as fencing
 from quorate.site.fixes.catalogue import precautions
 from quorate.site.fixes.withheld import why_withheld
 from quorate.site.forecast import held_down
-from quorate.site.forecast.forecast import Forecast
+from quorate.site.forecast.forecast import Fate, Forecast
 from quorate.site.forecast.simulation import State
 from quorate.site.forecast.transition import Action
 from quorate.site.pacemaker import storage_dependencies
 from quorate.site.pacemaker.node_attributes import has_state
-from quorate.site.rules.catalogue import RULES
+from quorate.site.rules.catalogue import RULES, SEVERITIES
 from quorate.site.rules.fence_devices import fence_device_shares_power
 from quorate.site.secrets import device
 from quorate.site.site import Site
@@ -33,8 +33,6 @@ class Alarm(str):
     """A line that means an outage. A page marks it."""
 
 
-LABELS = {"plain": "Fix", "choice": "Fix, by your choice", "by hand": "Instead"}
-"""What stands before the remedy of a finding, by the class of its fix."""
 MOST = 12
 """Names in a line. The JSON form has all."""
 FATES = {
@@ -320,24 +318,19 @@ def _failover_sentence(checked: Checked) -> str:
     if checked.not_read or not cuts:
         why = "a part was not read" if checked.not_read else "there is no forecast"
         return f"Whether this cluster fails over is not known: {why}."
+    if worst := worst_power_cut(checked):
+        return _outage_sentences(checked, worst)
     for cut in cuts:
-        if down := [fate for fate in cut.fates if fate.what == "down"]:
-            names = named([fate.resource for fate in down])
-            cause = down[0].why
-            if cut.why_unfenced:
-                cause = f"nobody can fence {cut.nodes[0]} ({cut.why_unfenced})"
-            return f"If {cut.nodes[0]} loses power, {names} will be down: {cause}."
         if cut.unfenced:
-            return f"If {cut.nodes[0]} loses power, nobody fences it."
+            return (
+                f"The failover of {cut.nodes[0]} is at risk: if it loses power, nobody fences it."
+            )
     for cut in cuts:
         alarms = (line for line in outcome(replace(cut, shares_power=False)) if is_alarm(line))
         if alarm := next(alarms, ""):
             return f"The failover of {cut.nodes[0]} is at risk: {alarm}."
-    mentioned_last = fence_device_shares_power.name
-    if errors := [
-        finding.rule.name for finding in checked.of("error") if finding.rule.name != mentioned_last
-    ]:
-        return f"Do not rely on a failover before you fix {named(errors)}."
+    if any(finding.rule.name != fence_device_shares_power.name for finding in checked.of("error")):
+        return "Do not rely on a failover before you have fixed the errors."
     if not any(fate.what in ("starts", "promoted") for cut in cuts for fate in cut.fates):
         return "No resource changes its node when a node loses power."
     if any(cut.fencing == "unknown" for cut in cuts):
@@ -346,7 +339,33 @@ def _failover_sentence(checked: Checked) -> str:
         return checked.secrets.hide(f"The VMs fail over only if all nodes share {named(disks)}.")
     what = "VMs" if checked.site.guests else "resources"
     unless = ", unless its BMC loses power too" if any(cut.shares_power for cut in cuts) else ""
-    return f"By the forecast, each node's {what} fail over{unless}."
+    return f"By the forecast, each node's {what} fail over{unless}. Only a test can prove it."
+
+
+def worst_power_cut(checked: Checked) -> Forecast | None:
+    """Return the forecast of the power cut that leaves the most services down, if any does."""
+    cuts = [forecast for forecast in checked.forecasts if forecast.event == "power"]
+    outages = [cut for cut in cuts if services_down(checked, cut)]
+    return max(outages, key=lambda cut: len(services_down(checked, cut)), default=None)
+
+
+def services_down(checked: Checked, cut: Forecast) -> list[Fate]:
+    """Return what stays down after `cut`, VMs first. DRBD counts only if nothing else is down."""
+    guests = {guest.id for guest in checked.site.guests}
+    replicas = {replica.id for replica in checked.site.replicas}
+    down = [fate for fate in cut.fates if fate.what == "down"]
+    services = [fate for fate in down if fate.resource not in replicas]
+    return sorted(services or down, key=lambda fate: fate.resource not in guests)
+
+
+def _outage_sentences(checked: Checked, cut: Forecast) -> str:
+    """Return the verdict for a cluster whose worst outage follows the power cut `cut`."""
+    node, down = cut.nodes[0], services_down(checked, cut)
+    cause = f"nobody can fence {node} ({cut.why_unfenced})" if cut.why_unfenced else down[0].why
+    names = named([fate.resource for fate in down])
+    some_move = any(fate.what == "starts" for fate in cut.fates)
+    verdict = "fails over only in part" if some_move else "does not fail over"
+    return f"This cluster {verdict}. If {node} loses power, {names} will be down: {cause}."
 
 
 def is_alarm(line: str) -> bool:
@@ -410,7 +429,7 @@ def fixes(number: int) -> str:
     return "1 fix" if number == 1 else f"{number} fixes"
 
 
-def _upgrade_findings_for_today(checked: Checked) -> list[BrokenRule]:
+def upgrade_findings_for_today(checked: Checked) -> list[BrokenRule]:
     """Return the findings about the next release that may hold today, for all that is known."""
     later = [] if versions.pacemaker(checked.site) else checked.of("upgrade")
     return [finding for finding in later if finding.rule.in_use]
@@ -421,18 +440,8 @@ def without_version(checked: Checked) -> list[str]:
     unknown = "The files name no version. If yours is recent, this holds today"
     return [
         Alarm(f"{unknown}: {finding.rule.title} [{finding.rule.name}]")
-        for finding in _upgrade_findings_for_today(checked)
+        for finding in upgrade_findings_for_today(checked)
     ]
-
-
-def first_changes(checked: Checked) -> list[BrokenRule]:
-    """Return the findings to fix, the worst first, but not those that follow from others."""
-    findings = (
-        *checked.of("error"),
-        *_upgrade_findings_for_today(checked),
-        *checked.of("warning", "note"),
-    )
-    return [finding for finding in findings if not finding.fix.follows]
 
 
 def about_fixes(checked: Checked) -> str:
@@ -443,13 +452,22 @@ def about_fixes(checked: Checked) -> str:
     if checked.not_read or not plain + choice:
         return ""
     if not plain:
-        what = f"{choice} of these findings with `--choose all`"
+        what = f"{choice} of these findings, with `--choose all`"
     elif choice:
-        what = f"{plain} of these findings, and {choice} more with `--choose all`"
+        what = f"{plain} of these findings, and for {choice} more with `--choose all`"
     else:
         what = f"{plain} of these findings"
-    written = "an edited copy, a diff, and steps with their undo"
-    return f"`--fixes NEW` fixes {what}. It writes {written}."
+    return f"`--fixes` writes the steps, with their undo, for {what}."
+
+
+def offer_of_fixes(checked: Checked, writer: str) -> str:
+    """Return what `--fixes` can do for `checked`, with the command `writer` if there is one."""
+    about = about_fixes(checked)
+    if not (about and writer):
+        return about
+    has_plain_fix = any(finding.fix.kind == "plain" for finding in checked.of(*SEVERITIES))
+    command = writer if has_plain_fix else f"{writer} --choose all"
+    return f"{about} It changes nothing on the cluster. Type `{command}`."
 
 
 def about_precautions(checked: Checked) -> list[str]:
@@ -466,6 +484,6 @@ def about_precautions(checked: Checked) -> list[str]:
     if checked.not_read or not lines:
         return []
     return [
-        "No file shows whether the nodes have these mistakes. `--choose all` fixes them:",
+        "No file shows whether the nodes have these mistakes. `--choose all` adds their fixes:",
         *lines,
     ]

@@ -28,6 +28,16 @@ def sentences_with_names(remedy: str, names: Names) -> str:
     return " ".join(text for text, has_names in _filled_sentences(remedy, names) if has_names)
 
 
+def for_tool(remedy: str, tool: str) -> str:
+    """Return `remedy` without the sentences for another `tool`; whole if that is not pcs or crmsh.
+
+    A sentence for one tool begins with "With pcs," or "With crmsh,".
+    """
+    other = {"pcs": "With crmsh,", "crmsh": "With pcs,"}.get(tool)
+    sentences = (text for text, _ in _filled_sentences(remedy, {}))
+    return " ".join(text for text in sentences if not (other and text.startswith(other)))
+
+
 def drop_repeated_sentences(remedy: str, said: str) -> str:
     """Return the sentences of `remedy` that the text `said` does not have already."""
     return " ".join(text for text, _ in _filled_sentences(remedy, {}) if text not in said)

@@ -17,6 +17,7 @@ from quorate.site.coverage import pasted_text, unanswered_probes
 from quorate.site.coverage.not_in_files import not_in_files
 from quorate.site.edits.fix import Fix
 from quorate.site.fixes.catalogue import fix_for, joined
+from quorate.site.fixes.commands import tool_of
 from quorate.site.fixes.words import advice
 from quorate.site.forecast.forecast import Forecast, forecasts, is_possible
 from quorate.site.forecast.simulation import State, present
@@ -61,25 +62,23 @@ class BrokenRule:
     rule: Rule
     remarks: tuple[Spot, ...]
     fix: Fix
-    advice: str
-    """`fix` in words; "" if it has no edit."""
     accepted: Risk | None = None
     """The owner's entry that covers these places."""
 
     @property
     def remedies(self) -> list[str]:
-        """The texts that tell the user how to fix the finding: the edits, then work by hand.
+        """The texts that tell the user how to fix the places for which there is no edit.
 
-        Of the places without an edit, the first gets its whole remedy, the others what differs.
+        The first of these places gets its whole remedy, the others what differs.
         """
-        remedies = [self.advice]
-        if by_hand := [spot for spot in self.remarks if not spot.fix.edits]:
-            whole = by_hand[0].instead
-            differences = (
-                remedy.drop_repeated_sentences(spot.particular, whole) for spot in by_hand[1:]
-            )
-            remedies += [whole, *dict.fromkeys(differences)]
-        return list(filter(None, remedies))
+        by_hand = [spot for spot in self.remarks if not spot.fix.edits]
+        if not by_hand:
+            return []
+        whole = by_hand[0].instead
+        differences = (
+            remedy.drop_repeated_sentences(spot.particular, whole) for spot in by_hand[1:]
+        )
+        return [whole, *filter(None, dict.fromkeys(differences))]
 
 
 @dataclass
@@ -299,7 +298,8 @@ def _spot_with_fix(checked: Checked, rule: Rule, hit: Hit, causes: list[str]) ->
 
 
 def _in_its_words(site: Site, text: str) -> str:
-    """Return the remedy `text` with the names of roles and options that `site` uses."""
+    """Return the remedy `text` for the tool of `site`, with its names of roles and options."""
+    text = remedy.for_tool(text, tool_of(site))
     for option in RENAMED.values():
         text = text.replace(f"-n {option} ", f"-n {site.options[option].name} ")
     for role, sites_word in zip(("Promoted", "Unpromoted"), versions.roles(site), strict=True):
@@ -325,7 +325,7 @@ def _by_risk(
     for risk, covered in spots_by_risk.items():
         fix = joined(site, rule, [spot.fix for spot in covered])
         shown = risk and replace(risk, reason=hide(risk.reason))
-        yield BrokenRule(rule, (*covered,), fix, hide(advice(site, fix)), shown)
+        yield BrokenRule(rule, (*covered,), fix, shown)
 
 
 def _subjects_by_rule(checked: Checked) -> dict[str, list[str]]:

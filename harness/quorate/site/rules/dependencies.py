@@ -88,9 +88,10 @@ def order_missing(site: Site) -> Hits:
     At a failover it starts too early, and fails. At a move the storage cannot stop, because it is
     still in use, and the node is fenced.
 
-    In a group, put the storage first. Else type `pcs constraint order STORAGE then USER`, or in
-    crmsh `order ID Mandatory: STORAGE USER`. For a replica, type `pcs constraint order promote
-    CLONE then start USER`, or in crmsh `order ID Mandatory: CLONE:promote USER:start`.
+    In a group, put the storage first. Else add an order. With pcs, type `pcs constraint order
+    STORAGE then USER`. With crmsh, type `crm configure order ID Mandatory: STORAGE USER`. With pcs,
+    type `pcs constraint order promote CLONE then start USER` for DRBD. With crmsh, type `crm
+    configure order ID Mandatory: CLONE:promote USER:start` for DRBD.
     """
     for user, disk, wrong_order in _unmet_needs(site, site.constraints.orders):
         if not wrong_order:
@@ -153,9 +154,10 @@ def colocation_missing(site: Site) -> Hits:
 
     When one of them moves or fails, the resource starts without its data, and fails.
 
-    Type `pcs constraint colocation add USER with STORAGE`, or in crmsh `colocation ID inf: USER
-    STORAGE`. For a replica, type `pcs constraint colocation add USER with Promoted CLONE`, or in
-    crmsh `colocation ID inf: USER CLONE:Promoted`.
+    Add a colocation. With pcs, type `pcs constraint colocation add USER with STORAGE`. With crmsh,
+    type `crm configure colocation ID inf: USER STORAGE`. With pcs, type `pcs constraint colocation
+    add USER with Promoted CLONE` for DRBD. With crmsh, type `crm configure colocation ID inf: USER
+    CLONE:Promoted` for DRBD.
     """
     for user, disk, wrong_link in _unmet_needs(site, site.constraints.companions):
         if wrong_link:
@@ -195,9 +197,10 @@ def stop_order_missing(site: Site) -> Hits:
     At a move or a standby it is still in use. Its stop fails and the node is fenced, or the user
     is killed.
 
-    Remove symmetrical=false from the order. Or add in crmsh `order ID Mandatory: USER:stop
-    STORAGE:stop symmetrical=false`. For a replica, add `order ID Mandatory: USER:stop CLONE:demote
-    symmetrical=false`.
+    Remove symmetrical=false from the order, or add an order for the stop. With pcs, type `pcs
+    constraint order stop USER then stop STORAGE symmetrical=false`. With crmsh, type `crm configure
+    order ID Mandatory: USER:stop STORAGE:stop symmetrical=false`. For DRBD, the second action is
+    `demote`, of its clone.
     """
     if not (site.cib.whole and site.nodes):
         return

@@ -46,9 +46,9 @@ def isolated_primary_writes(site: Site) -> Hits:
     These writes are missing after the failover. `resource-only` holds no write, and DRBD's script
     for 8.4 takes its peer for fenced although its own node has no quorum.
 
-    With DRBD 8.4, type `quorate fence-peer > FILE`, on each node `install FILE /usr/local/sbin/`,
-    and write `fence-peer "/usr/local/sbin/fence-peer";` in `handlers`. Write `fencing
-    resource-and-stonith;`, and type `drbdadm adjust all` on each node.
+    With DRBD 8.4, type `quorate fence-peer > FILE`, and on each node type `install FILE
+    /usr/local/sbin/`. Then write `fence-peer "/usr/local/sbin/fence-peer";` in `handlers`. Write
+    `fencing resource-and-stonith;`, and type `drbdadm adjust all` on each node.
     """
     one_side_acts = site.votes > 2 or bool(site.corosync.quorum["auto_tie_breaker"].number(0))
     for drbd, link in replication.resources_with_links(site):

@@ -83,10 +83,11 @@ def node_cannot_be_fenced(site: Site) -> Hits:
 
     Pacemaker waits for the fencing for ever, and the node's resources stay down.
 
-    Give the node a level with a device that cuts its power: `pcs stonith level add 2 NODE SWITCH`,
-    or `fencing_topology` in crmsh. Remove a level that cannot work. Put the node into standby, and
-    test it with `stonith_admin --reboot NODE`. With SBD, the device of the last level may be
-    "watchdog".
+    Give the node a fencing level with a device that cuts its power, whose id stands for SWITCH.
+    With pcs, type `pcs stonith level add 2 NODE SWITCH`. With crmsh, type `crm configure edit`, and
+    add the device after the node's name in `fencing_topology`. Remove a level that cannot work. Put
+    the node into standby, and test it with `stonith_admin --reboot NODE`. With SBD, the device of
+    the last level may be "watchdog".
     """
     if site.cib.whole:
         for node, defect in _fatal_defects(site, "helper", "other"):
@@ -127,8 +128,9 @@ def fence_device_banned(site: Site) -> Hits:
     lost node, and its resources stay down.
 
     Keep a device only from the node that it fences: `cibadmin --delete -X '<rsc_location
-    id="BAN"/>'`. With symmetric-cluster=false, add `location ID DEVICE 0: OTHER` in crmsh, and the
-    same for each other node.
+    id="BAN"/>'`. With symmetric-cluster=false, allow it on OTHER, and likewise on each other node.
+    With pcs, type `pcs constraint location add ID DEVICE OTHER 0`. With crmsh, type `crm configure
+    location ID DEVICE 0: OTHER`.
     """
     for node, defect in _fatal_defects(site, "banned"):
         yield _unfenced_hit(site, node, defect, partial(_allowed_elsewhere, site, node, defect))
@@ -237,7 +239,7 @@ def fencing_gives_up(site: Site) -> Hits:
     If a device refuses while it restarts, they are used up quickly: after 26 s in the lab. Guests
     then stay down until the next recheck, by default for 15 minutes.
 
-    Type `crm_attribute -n stonith-max-attempts -v INFINITY` (Pacemaker 1.1.17 and later).
+    Type `crm_attribute -n stonith-max-attempts -v INFINITY`. That needs Pacemaker 1.1.17 or later.
     """
     option = site.options["stonith-max-attempts"]
     if site.cib.whole and fencing.devices(site) and option.number <= 10:

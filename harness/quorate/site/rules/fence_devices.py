@@ -33,9 +33,10 @@ def fence_device_shares_power(site: Site) -> Hits:
     When the node loses all power, so does the controller. The fencing fails, and nothing fails over
     until the administrator confirms it.
 
-    Add a switched socket or SBD as a later level. Type `pcs stonith level add 1 NODE CONTROLLER`
-    and `pcs stonith level add 2 NODE SWITCH`. In crmsh, one line has all nodes: `fencing_topology
-    LEVELS`.
+    Add a second fence device that does not need the node's power: a switched socket (PDU), or SBD.
+    Then make it the node's second fencing level, with its id for SWITCH. With pcs, type `pcs
+    stonith level add 1 NODE CONTROLLER` and `pcs stonith level add 2 NODE SWITCH`. With crmsh, type
+    `crm configure fencing_topology LEVELS`.
     """
     controllers = [
         (node, device)
@@ -94,8 +95,8 @@ def spare_fence_device_unusable(site: Site) -> Hits:
 
     When that other one fails too, the node is not fenced.
 
-    Fix what the line names, or remove the device: `pcs stonith delete DEVICE`, or
-    `crm configure delete DEVICE`.
+    Fix what the finding names, or remove the device. With pcs, type `pcs stonith delete DEVICE`.
+    With crmsh, type `crm configure delete DEVICE`.
     """
     for node, node_fencing in fencing.of_each(site).items():
         for defect in node_fencing.defects:
@@ -174,8 +175,8 @@ def fence_cuts_one_supply(site: Site) -> Hits:
 
     With two power supplies the node goes on running, while its resources start elsewhere.
 
-    Put both devices in one level: `pcs stonith level add 1 NODE DEVICES`. In crmsh, one line has
-    all nodes: `fencing_topology LEVELS`.
+    Put both devices in one fencing level. With pcs, type `pcs stonith level add 1 NODE DEVICES`.
+    With crmsh, type `crm configure fencing_topology LEVELS`.
     """
     sockets_by_node = {}
     for node, node_fencing in fencing.of_each(site).items():

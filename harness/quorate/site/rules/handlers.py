@@ -118,8 +118,8 @@ def wrapper_outdated(site: Site) -> Hits:
     If a fenced node returns within seconds, the VMs of the healthy node can stay frozen. With that
     of 0.3.0 or older, two primaries can both write, and a survivor without quorum hangs.
 
-    Type `quorate fence-peer > fence-peer`, and on each node `install fence-peer /usr/local/sbin/`.
-    Nothing needs a restart.
+    Type `quorate fence-peer > fence-peer`. Copy that file to each node, and there type `install
+    fence-peer /usr/local/sbin/`. Nothing needs a restart.
     """
     for copy in site.files.of("wrapper"):
         if release := installed_wrappers.faulty_release(copy):

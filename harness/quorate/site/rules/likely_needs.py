@@ -27,8 +27,8 @@ def order_probably_missing(site: Site) -> Hits:
     If its data is there, it starts too early at a failover. At a move the storage cannot stop, and
     the node is fenced.
 
-    In a group, put the storage first. Else type `pcs constraint order STORAGE then USER`, or in
-    crmsh `order ID Mandatory: STORAGE USER`.
+    In a group, put the storage first. Else add an order. With pcs, type `pcs constraint order
+    STORAGE then USER`. With crmsh, type `crm configure order ID Mandatory: STORAGE USER`.
     """
     if not site.cib.whole:
         return
@@ -49,8 +49,8 @@ def colocation_probably_missing(site: Site) -> Hits:
 
     If its data is there, it fails as soon as Pacemaker parts them.
 
-    Type `pcs constraint colocation add USER with STORAGE`, or in crmsh `colocation ID inf: USER
-    STORAGE`. If they run apart now, USER moves.
+    Add a colocation. If they run apart now, USER moves. With pcs, type `pcs constraint colocation
+    add USER with STORAGE`. With crmsh, type `crm configure colocation ID inf: USER STORAGE`.
     """
     if not site.cib.whole:
         return
@@ -72,7 +72,8 @@ def daemon_order_missing(site: Site) -> Hits:
     The daemon can stop under it, with an optional order also during a live migration. Then its stop
     fails, and the node is fenced.
 
-    Type `pcs constraint order DAEMON then USER`, or in crmsh `order ID Mandatory: DAEMON USER`.
+    Add an order. With pcs, type `pcs constraint order DAEMON then USER`. With crmsh, type `crm
+    configure order ID Mandatory: DAEMON USER`.
     """
     if not site.cib.whole:
         return
@@ -97,10 +98,11 @@ def address_apart_from_service(site: Site) -> Hits:
     Pacemaker spreads them over the nodes, at the latest after a failover. Both then count as well,
     and no client that uses the address reaches the server.
 
-    Type `pcs constraint colocation add ADDRESS with SERVER`, or in crmsh `colocation ID inf:
-    ADDRESS SERVER`. For a promotable server, type `pcs constraint colocation add ADDRESS with
-    Promoted CLONE`, or in crmsh `colocation ID inf: ADDRESS CLONE:Promoted`. If they run apart now,
-    ADDRESS moves.
+    Add a colocation. If they run apart now, ADDRESS moves. With pcs, type `pcs constraint
+    colocation add ADDRESS with SERVER`. With crmsh, type `crm configure colocation ID inf: ADDRESS
+    SERVER`. With pcs, type `pcs constraint colocation add ADDRESS with Promoted CLONE` for a
+    promotable server. With crmsh, type `crm configure colocation ID inf: ADDRESS CLONE:Promoted`
+    for a promotable server.
     """
     if not site.cib.whole or len(site.nodes) < 2:
         return

@@ -37,8 +37,10 @@ def replica_unused(site: Site) -> Hits:
     It is probably the second disk of a VM. Pacemaker may promote it on another node, or too late.
     Then the VM does not start.
 
-    For what uses it, add in crmsh `colocation ID inf: USER CLONE:Promoted` and `order OTHER
-    Mandatory: CLONE:promote USER:start`. If they run apart now, USER moves.
+    Tie it to the resource that uses it, whose id stands for USER. If they run apart now, USER
+    moves. With pcs, type `pcs constraint colocation add USER with Promoted CLONE && pcs constraint
+    order promote CLONE then start USER`. With crmsh, type `crm configure colocation ID inf: USER
+    CLONE:Promoted && crm configure order OTHER Mandatory: CLONE:promote USER:start`.
     """
     if not (site.cib.whole and site.cib.of_type(*storage_dependencies.ON_DISKS)):
         return
@@ -58,7 +60,8 @@ def fence_agent_as_service(site: Site) -> Hits:
 
     pcs refuses that, and Pacemaker finds no such agent. It fences no node.
 
-    Create it with `pcs stonith create`, or in crmsh with the class `stonith:`.
+    Create it again as a fence device. With pcs, the command for that is `pcs stonith create`. With
+    crmsh, its agent has the class `stonith:`.
     """
     for resource in fencing.as_services(site):
         text = f"{resource.id} has the agent {resource.type}, without the class stonith"

@@ -32,11 +32,11 @@ def utilization_ignored(site: Site) -> Hits:
 
     After a failover it starts guests that do not fit, and the OOM killer may kill one of them.
 
-    First give each node every attribute that a resource needs, or that resource stops. For VMs:
-    `crm_attribute --node NODE --utilization -n hv_memory -v MIB`, `crm_attribute --node NODE
+    First give each node every attribute that a resource needs, or that resource stops. For VMs,
+    type `crm_attribute --node NODE --utilization -n hv_memory -v MIB`, `crm_attribute --node NODE
     --utilization -n host_memory -v MIB` and `crm_attribute --node NODE --utilization -n cpu -v
-    1000`, since VMs share the CPUs of a node. Last, type `crm_attribute -n
-    placement-strategy -v utilization`. A VM that does not fit then moves or stops.
+    1000`. The last value is high, because VMs share the CPUs of a node. Last, type `crm_attribute
+    -n placement-strategy -v utilization`. A VM that does not fit then moves or stops.
     """
     option = site.options["placement-strategy"]
     is_stated = any(resource.utilization for resource in site.resources)

@@ -4,11 +4,13 @@ from functools import partial
 from ipaddress import IPv4Network, IPv6Network, ip_network
 
 from quorate.site.corosync.networks import hosts
-from quorate.site.edits.cib import bounded, cib_value
+from quorate.site.edits.cib import bounded, cib_value, free_id
 from quorate.site.edits.fix import Edits, FixLabel
 from quorate.site.names import quotable
 from quorate.site.pacemaker import locations, node_attributes
 from quorate.site.read.cib import INFINITY, Resource, score
+from quorate.site.read.xml import Element
+from quorate.site.remedy import Code, Names
 from quorate.site.rules.corosync import ring_entries
 from quorate.site.rules.hit import Hit, Hits, Subject
 from quorate.site.rules.likely_needs import with_companions
@@ -16,6 +18,8 @@ from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
 Network = IPv4Network | IPv6Network
+LEAST_BONUS = 1000
+"""Above a usual preference for a node, and below what DRBD gives a replica with current data."""
 DAMPEN = FixLabel(
     "Wait until all nodes have pinged, before anything moves",
     "A VM leaves a node without network later. The ping resource is reloaded or restarted.",
@@ -29,8 +33,10 @@ def ping_stops_everything(site: Site) -> Hits:
     When the targets do not answer any node, as while a router restarts, the resource stops
     everywhere.
 
-    Prefer the better node instead: `rule pingd: defined pingd`, with a multiplier above the
-    stickiness.
+    Replace the ban by a bonus for each node that reaches a target. The bonus must be above the
+    stickiness. With pcs, type `pcs constraint location RESOURCE rule score=SCORE not_defined NAME
+    or NAME gt 0` and `pcs constraint remove BAN`. With crmsh, type `crm configure location NEW
+    RESOURCE rule BONUS: not_defined NAME or NAME gt 0` and `crm configure delete BAN`.
     """
     watchers = node_attributes.watchers(site)
     ping_attributes = {"pingd", *(name for name in watchers if "ping" in watchers[name].type)}
@@ -39,7 +45,35 @@ def ping_stops_everything(site: Site) -> Hits:
             is_ban = score(element.get("score")) <= -INFINITY
             if is_ban and node_attributes.read_by(element) & ping_attributes:
                 location_id = location.get("id", "")
-                yield Hit(site.cib.at(element), location_id, Subject(location_id))
+                names = _names_for_bonus(site, location, element)
+                yield Hit(site.cib.at(element), location_id, Subject(location_id), names=names)
+
+
+def _names_for_bonus(site: Site, location: Element, ban: Element) -> Names:
+    """Return the names for the commands that replace `location`, with its rule `ban`, by a bonus.
+
+    No command applies if the constraint does more than that, or if a bonus would allow a node.
+    """
+    resource, (attribute, *others) = location.get("rsc", ""), node_attributes.read_by(ban)
+    is_opt_in = site.options["symmetric-cluster"].off
+    if others or not resource or len(location) > 1 or is_opt_in:
+        return {"BAN": None}
+    members = [member for member in site.resources if resource in (member.id, member.top)]
+    moving = {member.id for member in members}
+    for member in members:
+        moving |= {end.id for end in site.constraints.requirements.leaders(member.id)}
+    stickiness = sum(site.cib.resources[name].meta["resource-stickiness"].number for name in moving)
+    bonus = LEAST_BONUS + max(stickiness, 0)
+    role = quotable(ban.get("role") or location.get("role") or "")
+    for_role = f"role={role}" if role.isalpha() and role != "Started" else ""
+    return {
+        "BAN": location.get("id") if bonus < INFINITY else None,
+        "NEW": free_id(site, f"{resource}-prefers-network"),
+        "RESOURCE": resource,
+        "NAME": attribute,
+        "SCORE": Code(f"{bonus} {for_role}".strip()),
+        "BONUS": Code(f"{for_role} {bonus}".strip()),
+    }
 
 
 @rule("warning", fix=DAMPEN)
@@ -76,8 +110,11 @@ def ping_unused(site: Site) -> Hits:
 
     Resources do not move to the node that reaches the network.
 
-    Clone it, in crmsh with `clone CLONE PING`. Once `crm_mon -1A` shows its attribute on each node,
-    add `location ID RESOURCE rule NAME: defined NAME` for each resource that needs the network.
+    With pcs, type `pcs resource clone PING CLONE` to run it on all nodes. With crmsh, type `crm
+    configure clone CLONE PING` to run it on all nodes. Wait until `crm_mon -1A` shows its attribute
+    on each node. Then add a rule for each resource that needs the network, whose id stands for
+    RESOURCE. With pcs, type `pcs constraint location RESOURCE rule score-attribute=NAME defined
+    NAME`. With crmsh, type `crm configure location NEW RESOURCE rule NAME: defined NAME`.
     """
     if not site.cib.whole:
         return
@@ -100,9 +137,13 @@ def network_not_watched(site: Site) -> Hits:
 
     With that cable out, nothing moves: the address is still set, so its monitor succeeds.
 
-    Add `ping` or `ethmonitor`. In crmsh: `primitive link ethmonitor params interface=NIC op monitor
-    interval=10s timeout=60s` and `clone links link`. Once `crm_mon -1A` shows its attribute as 1 on
-    each node, add `location on-link ID rule -inf: ethmonitor-NIC eq 0`.
+    Add a clone of `ping` or `ethmonitor`. With pcs, type `pcs resource create link
+    ocf:heartbeat:ethmonitor interface=NIC op monitor interval=10s timeout=60s clone`. With crmsh,
+    type `crm configure primitive link ethmonitor params interface=NIC op monitor interval=10s
+    timeout=60s` and `crm configure clone links link`. Wait until `crm_mon -1A` shows its attribute
+    as 1 on each node. With pcs, then type `pcs constraint location ID rule score=-INFINITY
+    ethmonitor-NIC eq 0`. With crmsh, then type `crm configure location on-link ID rule -inf:
+    ethmonitor-NIC eq 0`.
     """
     rings = _ring_networks(site)
     if not (site.cib.whole and rings):

@@ -36,9 +36,10 @@ def replica_not_promotable(site: Site) -> Hits:
 
     DRBD's agent refuses to start.
 
-    Type `pcs resource promotable ID meta notify=true`, or in crmsh `clone NEW ID meta
-    promotable=true notify=true`. If it is in a clone already, type `crm_resource -r CLONE --meta -p
-    notify -v true` and `crm_resource -r CLONE --meta -p promotable -v true`.
+    If it is in no clone, make one. With pcs, type `pcs resource promotable ID meta notify=true`.
+    With crmsh, type `crm configure clone NEW ID meta promotable=true notify=true`. If it is in a
+    clone already, type `crm_resource -r CLONE --meta -p notify -v true` and `crm_resource -r CLONE
+    --meta -p promotable -v true`.
     """
     for replica in site.replicas:
         is_notified = replica.meta["notify"].on or replica.params["ignore_missing_notifications"].on
@@ -97,8 +98,9 @@ def replica_on_node_without_disk(site: Site) -> Hits:
     When a data node is lost, the replica fails to start on the arbitrator. A failed stop there gets
     that node fenced, too.
 
-    Ban it from that node: `pcs constraint location add ID CLONE NODE -INFINITY
-    resource-discovery=never`, or in crmsh `location ID CLONE resource-discovery=never -inf: NODE`.
+    Ban it from that node. With pcs, type `pcs constraint location add ID CLONE NODE -INFINITY
+    resource-discovery=never`. With crmsh, type `crm configure location ID CLONE
+    resource-discovery=never -inf: NODE`.
     """
     if not site.cib.whole:
         return

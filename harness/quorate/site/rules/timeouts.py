@@ -47,7 +47,8 @@ def timeout_short(site: Site) -> Hits:
     Without a timeout of its own it gets 20 s. A guest that takes longer to shut down is switched
     off. A stop that times out gets the node fenced, a start bans the resource from it.
 
-    Write the timeouts that `crm ra info AGENT` advises, or longer ones.
+    Write the timeouts that the agent advises, or longer ones. `crm_resource --show-metadata AGENT`
+    shows them, as its actions.
     """
     for resource in site.cib.of_type(*LEAST_S):
         actions = [

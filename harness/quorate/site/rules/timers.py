@@ -237,8 +237,8 @@ def agent_outlasts_operation(site: Site) -> Hits:
     The operation times out just when it matters. A monitor then fails instead of reporting the lost
     link, and a stop gets the node fenced.
 
-    Raise the timeout, and repeat the interval: `pcs resource update ID op NAME interval=INTERVAL
-    timeout=SECONDS`, or `crm configure edit ID`.
+    Raise the timeout, and keep the interval. With pcs, type `pcs resource update ID op NAME
+    interval=INTERVAL timeout=SECONDS`. With crmsh, type `crm configure edit ID`.
     """
     for resource in site.resources:
         action, wait_s = _longest_wait(resource)

@@ -75,9 +75,9 @@ def handler_misreads_cib(site: Site) -> Hits:
     meanwhile. With `resource-and-stonith`, it also holds the writes of a primary. Debian 12 and 13
     have drbd-utils 9.22.
 
-    With DRBD 8.4, type `quorate fence-peer > FILE`, on each node `install FILE /usr/local/sbin/`,
-    and write `fence-peer "/usr/local/sbin/fence-peer";` in `handlers`. With DRBD 9, install
-    drbd-utils 9.28 or later. Then test a power cut.
+    With DRBD 8.4, type `quorate fence-peer > FILE`, and on each node type `install FILE
+    /usr/local/sbin/`. Then write `fence-peer "/usr/local/sbin/fence-peer";` in `handlers`. With
+    DRBD 9, install drbd-utils 9.28 or later. Then test a power cut.
     """
     if versions.drbd_utils(site) >= READS_THEM:
         return

@@ -35,10 +35,10 @@ def watchdog_needs_third_vote(site: Site) -> Hits:
 
     It relies on the quorum, and two votes cannot tell which node shall reset itself.
 
-    Add a third node, a shared disk for SBD, or a quorum device: `pcs quorum device add model net
-    host=HOST algorithm=ffsplit`, or `crm cluster init qdevice`. Before a device, raise the timeouts
-    as in watchdog-before-quorum-device.
-    With a third vote, DRBD 8.4 needs the wrapper of isolated-primary-writes: install it first.
+    Add a third node, a shared disk for SBD, or a quorum device. With a third vote, DRBD 8.4 needs
+    the wrapper of isolated-primary-writes: install it first. Before you add a quorum device, raise
+    the timeouts as in watchdog-before-quorum-device. With pcs, type `pcs quorum device add model
+    net host=HOST algorithm=ffsplit`. With crmsh, type `crm cluster init qdevice`.
     """
     can_tie = site.corosync.votes == 2 and not site.corosync.quorum["auto_tie_breaker"].number(0)
     fencings = fencing.of_each(site).values()
@@ -176,10 +176,10 @@ def watchdog_before_quorum_device(site: Site) -> Hits:
     After a loss, the quorum is undecided for up to `sync_timeout`, by default 30 s. Both sides may
     run resources meanwhile, or SBD distrusts the quorum and resets the survivor.
 
-    First type `crm_attribute -n stonith-watchdog-timeout -v 70` (twice the new timeout): Pacemaker
-    exits if it is below SBD's. Keep stonith-timeout above it. Then write `SBD_WATCHDOG_TIMEOUT=35`
-    (5 s above sync_timeout) in /etc/default/sbd, and restart the cluster, which stops its
-    resources.
+    First type `crm_attribute -n stonith-watchdog-timeout -v 70`. That is twice the new timeout, and
+    Pacemaker exits if it is below SBD's. Keep stonith-timeout above it. Then write
+    `SBD_WATCHDOG_TIMEOUT=35` (5 s above sync_timeout) in /etc/default/sbd, and restart the cluster,
+    which stops its resources.
     """
     if not (site.corosync.device and fencing.by_watchdog(site)):
         return

@@ -138,7 +138,7 @@ class Running:
         env = {"CIB_file": self.cib, "HOME": self.home, "CIB_shadow_dir": self.home}
         env["PATH"] = f"{os.defpath}:/usr/sbin:{Path(sys.executable).parent}"
         done = subprocess.run(
-            ["sh", "-c", re.sub("^pcs", "pcs -f cib.xml", command)],
+            ["sh", "-c", re.sub(r"\bpcs(?= )", "pcs -f cib.xml", command)],
             cwd=self.files,
             env=env,
             input="",

@@ -36,7 +36,7 @@ def unlike_the_printed(remedy, site):
     return [
         (command, printed)
         for command in remedy.of("$")
-        if not any(re.fullmatch(f"(crm configure )?{pattern_of(c)}", command) for c in printed)
+        if not any(re.fullmatch(pattern_of(c), command) for c in printed)
     ]
 
 
@@ -90,10 +90,7 @@ def test_the_steps_are_those_of_the_text_in_its_order(name):
         order = []
         for kind, text in remedy.lines:
             if kind == "$":
-                typed = {text, text.removeprefix("crm configure ")}
-                at = [
-                    n for n, c in enumerate(codes) for t in typed if re.fullmatch(pattern_of(c), t)
-                ]
+                at = [n for n, code in enumerate(codes) if re.fullmatch(pattern_of(code), text)]
                 assert at, f"not in the text: {text}"
                 order += at[:1]
             elif not kind:

@@ -64,7 +64,7 @@ def test_the_reference_has_each_public_function_and_fault(reference):
 
 def test_rules_are_listed_by_lines_and_invariants_are_explained(quorate):
     assert {*RULES, "I5"} <= {*re.findall(r"(?m)^  (\S+) ", quorate("rules").out)}
-    assert quorate("rules", "--all").out.count("Instead:") == len(RULES)
+    assert quorate("rules", "--all").out.count("\n  Fix: ") == len(RULES)
     assert "acknowledged write" in quorate("rules", "i5").out
     quorate("rules", "I99").refuses("no invariant I99")
 

@@ -48,7 +48,7 @@ CASES = [
     (
         "fence-device-shares-power",
         ["crm.txt | fence_apc | fence_ipmilan"],
-        "`fencing_topology east: fence-east SWITCH west: fence-west SWITCH`",
+        "`crm configure fencing_topology east: fence-east SWITCH west: fence-west SWITCH`",
     ),
     (
         "utilization-ignored",

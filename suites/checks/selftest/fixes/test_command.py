@@ -117,7 +117,7 @@ def test_sarif_json_and_the_page_have_the_same_fix(cluster, quorate):
     assert "ping-int 2;\n        ko-count 3;\n    }" in new
 
     page = html.parse("out.html")
-    assert page.xpath("//h2/text()")[0] == "Change this first"
+    assert page.xpath("//h2/text()")[0] == "Findings, the most urgent first"
     assert "name no version" in page.xpath("string(//h2[1]/following-sibling::ul[1])")
     advice = "write ko-count 3; in net of DRBD's resource mail in drbd.res. When all have it"
     assert advice in " ".join(page.xpath("string()").split())

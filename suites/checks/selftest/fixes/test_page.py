@@ -51,7 +51,7 @@ def test_a_node_that_was_lost_before_refuses_no_fix_and_gets_no_step(quorate):
     cib.find("status/node_state").attrib.update({"in_ccm": "false", "crmd": "offline"})
     cib.getroot().set("have-quorum", "0")
     cib.write(file)
-    assert "fixes 1 of these findings" in words(quorate("check", "cluster"))
+    assert "for 1 of these findings" in words(quorate("check", "cluster"))
     quorate("check", "cluster", "--fixes", "new")
     assert written_rules() == {"fencing-gives-up"}
     assert set(re.findall(r"\nOn (\w+):", Path("new/fixes/steps.md").read_text())) == {"elm"}
@@ -76,7 +76,7 @@ def test_no_fix_is_written_whose_reload_would_load_another_edit(quorate):
     save_visits(visits(*mistakes), Path("cluster"))
     out = words(quorate("check", "cluster", "--fixes", "new"))
     assert "would also load what drbd-not-adjusted reports" in out
-    assert "With them goes drbd-not-adjusted" not in out
+    assert not re.search(r"also clear: [^[]*\[drbd-not-adjusted\]", out)
 
 
 def test_the_page_names_the_standby_and_a_repeated_block_ends_only_its_own(quorate, tmp_path):
@@ -145,7 +145,7 @@ def test_a_stopped_bmc_is_started_and_its_shared_power_is_named(quorate):
 
 
 def test_check_names_the_rule_of_each_fix_that_it_would_write(quorate, tmp_path):
-    announced = quorate("check", EXAMPLE).out
+    announced = quorate("check", EXAMPLE, "-v").out
     quorate("check", EXAMPLE, "--fixes", tmp_path / "new", "--choose", "all")
     rules = [fix.rule for fix in folder.read(tmp_path / "new").fixes]
     assert "cpu-weight-missing" in rules

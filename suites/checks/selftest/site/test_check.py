@@ -198,7 +198,8 @@ def test_the_page_begins_with_the_errors_and_needs_no_library_of_the_lab(tmp_pat
     assert not imported & {"libvirt", "psutil", "pytest", "ruamel", "vl_convert", "fabric"}
     page = html.parse(file).find(".//main")
     assert page.findtext(".//h1").startswith("Cluster example: 3 errors")
-    assert page.find(".//h3").text_content().startswith("Error")
+    assert "does not fail over" in page.find("header").text_content()
+    assert page.find(".//li").text_content().strip().startswith("Error: A node has no fence device")
     assert any(one.text.startswith("Down") for one in page.iterfind(".//b[@class='fail']"))
     assert "cibadmin -Q" in [one.text for one in page.iter("code")]
     assert not re.search("`|<code>", page.text_content())

@@ -20,8 +20,10 @@ pytestmark = pytest.mark.programs
 
 
 def report(health):
+    """Return the text of the check, and the remedy that an alert has for each place."""
     health.checked.forecast_from(present(health.checked.site))
-    return " ".join(" ".join(site_check.text(health.checked)).split())
+    remedies = [spot.instead for finding in health.checked.findings for spot in finding.remarks]
+    return " ".join(" ".join([*site_check.text(health.checked), *remedies]).split())
 
 
 def test_the_lab_gives_no_alert_and_only_its_known_notes():

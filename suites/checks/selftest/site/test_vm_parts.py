@@ -163,10 +163,10 @@ def test_the_comment_that_libvirt_writes_is_no_unread_line(tmp_path):
 CONCLUSIONS = {
     "By the forecast, each node's VMs fail over.": (),
     "VMs fail over, unless its BMC loses power too.": ("crm.txt | fence_apc | fence_ipmilan",),
-    "power, mail, disk will be down: nobody can fence east (it has no fence device).": (
+    "power, mail will be down: nobody can fence east (it has no fence device).": (
         "crm.txt | list=east | list=other",
     ),
-    "before you fix cache-unsafe.": ("mail.xml | none | unsafe",),
+    "before you have fixed the errors.": ("mail.xml | none | unsafe",),
     "no resource moves the disk /dev/guests/b.": ("mail.xml | drbd0 | guests/b",),
     "only if all nodes share the disk /dev/mapper/mpatha.": ("mail.xml | drbd0 | mapper/mpatha",),
     "is not known: a part was not read.": ("shop.xml | | <domain type='kvm'><name>",),
@@ -174,8 +174,9 @@ CONCLUSIONS = {
 
 
 @pytest.mark.parametrize(("end", "edits"), CONCLUSIONS.items())
-def test_the_last_line_says_whether_the_vms_fail_over(quorate, tmp_path, end, edits):
-    assert quorate("check", edited(tmp_path, *edits)).out.splitlines()[-1].endswith(end)
+def test_the_first_lines_say_whether_the_vms_fail_over(quorate, tmp_path, end, edits):
+    first_lines = quorate("check", edited(tmp_path, *edits)).out.partition("\n\n")[0]
+    assert end in " ".join(first_lines.split())
 
 
 SECOND = (

@@ -93,7 +93,8 @@ def test_a_service_behind_something_disabled_is_named(tmp_path, edits, said):
 
 
 def test_the_verdict_stands_first_and_names_a_vm_that_is_held_down(tmp_path):
-    lines = [*site_check.text(checked(edited(tmp_path, DISK_STOPPED)), with_verdict=True)]
+    view = site_check.View(with_verdict=True)
+    lines = [*site_check.text(checked(edited(tmp_path, DISK_STOPPED)), view=view)]
     assert lines[1].startswith(f"  {HELD}.")
     assert lines.index("Findings") < lines.index("Forecast") < lines.index("The cluster")
 
