@@ -1,5 +1,6 @@
 """The command that tells whether a change may go live."""
 
+import os
 from pathlib import Path
 from typing import Annotated
 
@@ -8,21 +9,28 @@ import typer
 from quorate.cli.options import Accept, Selection, app, split_names
 from quorate.cli.output import write
 from quorate.gate.request import BLIND_MINUTES, MINUTES, ROUNDS, Request
+from quorate.paths import project_at
+from quorate.plan.twin import PLAN
+from quorate.project.keys import keys_of
 lazy from quorate.compare import page
 lazy from quorate.gate.gate import run
 lazy from quorate.runs.pytest_process import Ended
 
 _CHANGE = typer.Argument(
-    help="KEY=VALUE of the plan, or a change's file. With --against, also your files after the "
-    "change, or a script of pcs or crm commands.",
+    help="KEY=VALUE of the plan, a change's file, your cluster's files after the change, or a "
+    "script of pcs or crm commands.",
     show_default=False,
 )
-_AGAINST = typer.Option(metavar="OLD", help="The files of your cluster, as for `quorate check`.")
+_AGAINST = typer.Option(
+    metavar="OLD",
+    show_default="quorate_files of the project",
+    help="The files of your cluster before the change, as for `quorate check`.",
+)
 _PLAN = typer.Option(metavar="FILE", help="A plan or a twin's folder, instead of the project's.")
 _GUEST = typer.Option(
     metavar="NAME",
     show_default="those that the change concerns, and one on each node",
-    help="With --against, a VM of either side that the twin boots; can be repeated.",
+    help="A VM of either side that the twin of your files boots; can be repeated.",
 )
 _MINUTES = typer.Option(
     min=1,
@@ -64,7 +72,7 @@ def gate(
     request = Request(
         change,
         selection=[*plan_option, *(selection or ())],
-        against=against or (),
+        against=against or _files_of_project(change, plan, guest),
         guests=split_names(guest),
         minutes=minutes,
         repeat=repeat,
@@ -82,3 +90,16 @@ def gate(
     for line in answer.last_screen():
         write(line)
     raise typer.Exit(answer.status)
+
+
+def _files_of_project(change: str, plan: str | None, guests: list[str] | None) -> list[Path]:
+    """Return the cluster's files that pytest.ini names, if `change` or `guests` need them.
+
+    A setting, a change's file and another twin apply to the project's twin as it is.
+    """
+    project = project_at(Path.cwd())
+    is_of_plan = change.endswith((".yml", ".yaml")) or os.path.exists(Path(change, PLAN))  # noqa: PTH110
+    is_of_files = os.path.lexists(change) and not is_of_plan
+    if not project or plan or not (is_of_files or guests):
+        return []
+    return [Path(os.path.relpath(project / name)) for name in keys_of(project).files]

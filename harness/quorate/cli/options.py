@@ -113,7 +113,7 @@ def quorate(context: typer.Context, version: Version = False) -> None:
     Where to begin:
       quorate collect root@node1 root@node2   # fetch your cluster's files
       quorate check cluster                   # will it fail over? Needs no lab
-      quorate init my-cluster                 # start a project for lab tests
+      quorate init my-cluster --from cluster  # a project that tests a copy of it in a lab
 
     `quorate COMMAND -h` has the options of a command, and an example.
     """

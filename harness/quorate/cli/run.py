@@ -20,7 +20,7 @@ lazy from quorate.cli.in_tree import hand_over
 OF_SITE = {"check", "collect", "explain", "fence-peer", "monitor", "programs", "rules"}
 """Commands that never need the Debian tree."""
 OF_NO_COMMAND = {"-h", "--help", "--version"}
-CLEANING_UP = {"gate", "night", "explore", "check", "explain", "monitor", "twin"}
+CLEANING_UP = {"gate", "night", "explore", "check", "explain", "monitor", "twin", "init"}
 """Commands that start several runs, or have scratch folders. Any signal lets them clean up."""
 LIGHT = (
     "this is the light installation. Install the whole one, or type "

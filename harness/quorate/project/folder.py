@@ -1,11 +1,15 @@
 """A project: the folder with the user's pytest.ini, and the tests that can be named in it."""
 
 import configparser
+import os
 from functools import cache
 from pathlib import Path
 
 from quorate.errors import InputError
 from quorate.paths import CHECKOUT, INI, SUITES, project_at
+
+CLUSTER, TWIN = "cluster", "twin"
+"""The folders that `quorate init --from` writes: the cluster's files, and their twin."""
 
 
 def shipped_suites() -> list[str]:
@@ -19,6 +23,18 @@ def shipped_name(file: Path) -> str | None:
     for folder in (SUITES, SUITES.resolve()):
         if file.is_relative_to(folder):
             return str("suites" / file.relative_to(folder))
+    return None
+
+
+def suite_path_in(project: Path, path: Path) -> Path | None:
+    """Return `path` as `suites/failover` if it is below the `suites` of `project`, and not there.
+
+    Such a path means one of Quorate's suites. So a project needs no link to the installation,
+    which would break in a clone on another machine.
+    """
+    path = Path(os.path.normpath(path))
+    if path.is_relative_to(project / SUITES.name) and not os.path.lexists(path):
+        return path.relative_to(project)
     return None
 
 

@@ -1,5 +1,7 @@
 """Which tests `quorate test`, `gate` and `night` mean. They load this plugin.
 
+Plain pytest loads it for a path such as `suites/failover` in a project.
+
 Only pytest knows which words are tests: `storage` is a suite, and after `-m` a mark.
 """
 
@@ -13,9 +15,10 @@ from typing import Any
 import pytest
 
 from quorate.paths import CHECKOUT, SUITES
-from quorate.project.folder import shipped_name, shipped_suites
+from quorate.project.folder import shipped_name, shipped_suites, suite_path_in
 from quorate.project.options import has_option
 from quorate.pytest_plugin.request import KEY, request_of
+from quorate.pytest_plugin.short_names import show_ours_first
 from quorate.pytest_plugin.use import USED
 from quorate.runs.request import CHOSEN
 
@@ -30,6 +33,13 @@ NOTE = pytest.StashKey[str]()
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add the hidden option with which a gate or a night names the file of its request."""
     parser.addoption("--quorate-request", dest=KEY, help=argparse.SUPPRESS)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_cmdline_main(config: pytest.Config) -> None:
+    """Let `--help` begin with Quorate's options, by the short names that the manual uses."""
+    if config.option.help:
+        show_ours_first(config._parser)
 
 
 @pytest.hookimpl(optionalhook=True)
@@ -96,7 +106,7 @@ def _collection_arguments(config: pytest.Config, test: str) -> Iterator[str]:
     if _means_users_path(path, name) and (in_checkout or not shipped_name(path)):
         yield f"{path}{colons}{function}"
         return
-    parts = Path(shipped_name(path) or name).parts
+    parts = Path(shipped_name(path) or suite_path_in(config.rootpath, path) or name).parts
     if parts[:1] == (ALL,):
         parts = parts[1:]
     if parts and not (parts[0] in suites and os.path.lexists(SUITES.joinpath(*parts))):

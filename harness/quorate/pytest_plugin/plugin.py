@@ -15,7 +15,7 @@ from _pytest.fixtures import SubRequest
 
 from quorate.errors import Exit, InputError, LabError
 from quorate.paths import CHECKOUT, project_at
-from quorate.project.folder import shipped_name
+from quorate.project.folder import shipped_name, suite_path_in
 from quorate.project.options import anchored
 from quorate.pytest_plugin.options import MARKS, add_options, any_given
 from quorate.pytest_plugin.short_names import add_short_names
@@ -74,6 +74,8 @@ def pytest_configure(config: pytest.Config) -> None:
     """Add the marks. Check the options, if there are any, before pytest collects and builds."""
     for mark in MARKS:
         config.addinivalue_line("markers", mark)
+    if _names_shipped_suite(config):
+        config.pluginmanager.import_plugin("quorate.pytest_plugin.named_tests")
     if config.getoption("xmlpath", None) and (any_given(config) or is_project(config)):
         _check_junit_file(config)
     if hasattr(config, "workerinput") or config.getoption("dist", "no") != "no":
@@ -87,6 +89,14 @@ def pytest_configure(config: pytest.Config) -> None:
 
             config.stash[USED] = True
             check(config)  # it imports the stack
+
+
+def _names_shipped_suite(config: pytest.Config) -> bool:
+    """Return whether a project's run names one of Quorate's suites, as `suites/failover`."""
+    root, here = config.rootpath, config.invocation_params.dir
+    paths = (here / test.partition("::")[0] for test in config.args)
+    names_suite = any(suite_path_in(root, path) for path in paths)
+    return names_suite and root != CHECKOUT and project_at(root) == root
 
 
 def _check_junit_file(config: pytest.Config) -> None:

@@ -22,3 +22,18 @@ def add_short_names(parser: pytest.Parser, words: Sequence[str]) -> None:
             hidden = arguments | {"help": argparse.SUPPRESS}
             with suppress(ValueError, argparse.ArgumentError):  # another plugin has it
                 group.addoption(f"--{name}", dest=destination(name), default=None, **hidden)
+
+
+def show_ours_first(parser: pytest.Parser) -> None:
+    """Put Quorate's options at the top of the help of `parser`, each with its short name."""
+    ours = parser.getgroup("quorate")._arggroup
+    for action in ours._group_actions:
+        long_name = action.option_strings[0]
+        short_name = long_name.replace("--quorate-", "--")
+        taken_by = parser.optparser._option_string_actions.get(short_name)
+        if not taken_by or taken_by.dest == action.dest:
+            action.option_strings = [short_name]
+    ours.title = "options of Quorate (each also has a long name: --plan is --quorate-plan)"
+    groups = parser.optparser._action_groups  # argparse has no public way to order them
+    groups.insert(0, groups.pop(groups.index(ours)))
+    parser.optparser.usage = "quorate test [TESTS...] [OPTIONS]"

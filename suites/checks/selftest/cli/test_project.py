@@ -45,6 +45,34 @@ def test_each_command_finds_a_suite_and_takes_the_projects_plan(collected, words
     assert not [test for test in ids if "shop" in test or test == OWN]
 
 
+@pytest.mark.parametrize("name", ["suites/failover/", CUT.partition("::")[0], CUT])
+@pytest.mark.usefixtures("project")
+def test_plain_pytest_finds_a_suite_as_the_command_does(pytester, collected, name):
+    items, _ = pytester.inline_genitems(name)
+    assert CUT in [item.nodeid for item in items]
+    assert [item.nodeid for item in items] == collected("test", name.removeprefix("suites/"))[0]
+
+
+def test_a_suite_of_the_project_comes_before_that_of_quorate(project, pytester):
+    (project / "suites/storage").mkdir(parents=True)
+    (project / "suites/storage/test_nas.py").write_text("def test_nas(): pass")
+    os.chdir("storage")
+    items, _ = pytester.inline_genitems("../suites/storage", f"../{CUT}")
+    assert [item.nodeid for item in items] == ["suites/storage/test_nas.py::test_nas", CUT]
+
+
+def test_another_project_gets_no_suite_of_quorate(pytester):
+    pytester.makefile(".ini", pytest="[pytest]")
+    assert "file or directory not found" in pytester.runpytest("suites/failover").stderr.str()
+
+
+@pytest.mark.usefixtures("project")
+def test_the_help_of_a_test_begins_with_the_options_of_quorate(collected):
+    lines = collected("test", "failover", "--help")[1].out.splitlines()
+    assert lines[3].split()[:2] == ["--plan=FILE", "plan"]
+    assert [line for line in lines if line.startswith("  -k EXPRESSION")]
+
+
 def test_a_nightly_run_below_the_project_has_its_tests_and_all_suites(project, collected):
     os.chdir("storage")
     ids, _ = collected("night")
