@@ -41,7 +41,9 @@ _FIXES = typer.Option(
     metavar="NEW",
     help="Write the fixes into this folder: an edited copy, a diff, and steps with their undo.",
 )
-_CHOOSE = typer.Option(metavar="RULE", help="With --fixes, also a fix that has a price; or `all`.")
+_CHOOSE = typer.Option(
+    metavar="RULE", help="With --fixes, also a fix that has a drawback; or `all`."
+)
 _FORECAST = typer.Option(help="Say what each loss of a node will do.")
 _VERBOSE = typer.Option(
     "--verbose", "-v", help="Explain each finding, and add all forecasts and the inventory."

@@ -186,17 +186,13 @@ def _forecast_section(checked: Checked, view: View) -> Iterator[str]:
 
 
 def _last_sections(checked: Checked, view: View) -> Iterator[str]:
-    """Yield the precautions and the inventory; in the short form, only what Quorate has assumed."""
-    inventory = words.overview(checked)
-    precautions = words.about_precautions(checked)
+    """Yield the precautions and the inventory; in the short form, only how to get them."""
     if view.is_short:
-        if "Assumed" in inventory:
-            yield from wrapped([f"Assumed: {inventory['Assumed']}"], 2)
-        yield from ("", "-v adds each place, each fix, all forecasts, and the cluster's inventory.")
+        yield from ("", "With -v, you get every finding in full, all forecasts, and the inventory.")
         return
-    if precautions:
+    if precautions := words.about_precautions(checked):
         yield from ("", "Precautions", *wrapped(precautions[:1], 2), *wrapped(precautions[1:], 4))
-    if inventory:
+    if inventory := words.overview(checked):
         lines = [f"{title}: {line}" for title, line in inventory.items()]
         yield from ("", "The cluster", *wrapped(lines, 2))
 

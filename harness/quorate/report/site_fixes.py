@@ -123,10 +123,10 @@ def _sections(fixed: Fixed, steps: Sequence[Step]) -> list[tuple[str, list[str]]
             fixed.fixes, are_shown=False
         ),
         "When it is applied": _effects(fixed, steps),
-        "Not fixed, because each has a price; add --choose RULE or --choose all": _lines_by_title(
+        "Not fixed, since each has a drawback; add --choose RULE or --choose all": _lines_by_title(
             choices
         ),
-        "Precautions that the nodes may lack (`quorate collect` finds out); --choose adds them": (
+        "Precautions, which --choose adds too; `quorate collect` shows if they are needed": (
             _lines_by_title(choices, are_shown=False)
         ),
     }

@@ -292,9 +292,7 @@ def _fencing_lines(forecast: Forecast) -> Iterator[str]:
     elif forecast.fencing:
         yield FENCING[forecast.fencing]
     if forecast.shares_power:
-        yield Alarm(
-            "If that controller has lost its power too, the fencing fails, and nothing moves"
-        )
+        yield Alarm("If its BMC has lost power too, the fencing fails, and nothing moves")
     if forecast.held:
         yield f"Writes wait until it is fenced: {named(forecast.held, MOST)}"
     if forecast.paused:
@@ -437,7 +435,7 @@ def upgrade_findings_for_today(checked: Checked) -> list[BrokenRule]:
 
 def without_version(checked: Checked) -> list[str]:
     """Return a line for each finding that depends on a version which the files do not name."""
-    unknown = "The files name no version. If yours is recent, this holds today"
+    unknown = "The files name no version of Pacemaker. If yours is recent, this applies today"
     return [
         Alarm(f"{unknown}: {finding.rule.title} [{finding.rule.name}]")
         for finding in upgrade_findings_for_today(checked)

@@ -74,7 +74,7 @@ def _unknown_of_corosync_and_drbd(site: Site) -> Iterator[str]:
         for link in links
     ):
         path = installed_wrappers.PATH
-        yield f"Whether {path} is a faulty wrapper, of Quorate 0.8.0 or older: add it"
+        yield f"Whether {path} is a faulty wrapper, of Quorate 0.8.0 or older: add that file"
 
 
 def _unknown_of_guests(site: Site) -> Iterator[str]:
@@ -95,7 +95,7 @@ def _unknown_of_nodes(site: Site) -> Iterator[str]:
     if not site.files.of("units"):
         yield "Services, LVM and bridges of the nodes: `quorate collect` fetches their settings"
     if not site.running:
-        yield "What the nodes have loaded, lack, and will boot: `quorate collect` asks them"
+        yield "What runs on the nodes, and what a reboot changes: `quorate collect` asks them"
     not_asked = [
         node
         for node, running in site.running.items()

@@ -194,8 +194,8 @@ def _is_placed_wherever(site: Site, disk: Resource, user: Resource) -> bool:
 def stop_order_missing(site: Site) -> Hits:
     """Storage does not wait for the stop of a resource that uses it.
 
-    At a move or a standby it is still in use. Its stop fails and the node is fenced, or the user
-    is killed.
+    At a move or a standby it is still in use. Its stop fails and the node is fenced, or the process
+    that uses it is killed.
 
     Remove symmetrical=false from the order, or add an order for the stop. With pcs, type `pcs
     constraint order stop USER then stop STORAGE symmetrical=false`. With crmsh, type `crm configure

@@ -28,12 +28,12 @@ SAFE_AFTER_SPLIT_BRAIN = frozendict(
 PROTOCOL_C = FixLabel(
     "Acknowledge a write only when both disks have it", "Each write waits for the peer's disk."
 )
-KEEP_BOTH_SIDES = FixLabel("Let no split brain throw writes away")
+KEEP_BOTH_SIDES = FixLabel("Keep DRBD from discarding writes after a split brain")
 FLUSH = FixLabel(
     "Flush the disk's cache", "Writes are slower. A cache with a battery does not need it."
 )
 DETACH = FixLabel("Detach a disk that fails")
-DROP_SLOW_PEER = FixLabel("Drop a secondary whose disk hangs after three timeouts")
+DROP_SLOW_PEER = FixLabel("Let DRBD disconnect a secondary after three timeouts of its disk")
 RESYNC_RATE = FixLabel(
     "Keep a resync at 30 MiB/s or more, a third of a link of 1 Gbit/s",
     "A resync takes that from the writes of the VMs. For a slower link or disk, it is too much.",
@@ -65,8 +65,8 @@ def protocol_refused(site: Site) -> Hits:
 def replication_asynchronous(site: Site) -> Hits:
     """DRBD acknowledges a write before it is on the peer's disk.
 
-    With protocol A, a power cut of the primary loses acknowledged writes; with B, one of both
-    nodes.
+    With protocol A, a power cut of the primary loses acknowledged writes. With protocol B, a power
+    cut of both nodes does.
 
     Write `protocol C;` in `net`.
     """
@@ -85,7 +85,8 @@ def _protocol_c(site: Site, drbd: Drbd) -> Edits:
 def split_brain_discards(site: Site) -> Hits:
     """DRBD solves a split brain by throwing writes away.
 
-    It chooses by role, age or amount, and nobody can look at the losing side first.
+    It chooses the side to discard by its role, or by the age or amount of its writes. Nobody can
+    save that side's data first.
 
     Write `after-sb-0pri discard-zero-changes; after-sb-1pri consensus; after-sb-2pri disconnect;`
     in `net`. These lose nothing.
@@ -182,10 +183,10 @@ def _uses_on_host(drbd: Drbd, section: Directive) -> Iterator[Use]:
 
 @rule("warning", "A disk that hangs under a secondary", fix=DROP_SLOW_PEER)
 def slow_peer_holds_writes(site: Site) -> Hits:
-    """A secondary whose disk hangs holds the writes of its primary for long.
+    """A secondary whose disk hangs blocks the writes of its primary for a long time.
 
-    DRBD waits for `ko-count` times `timeout`, and with 0 for ever. With the default of 7, writes
-    were held for 110 s in the lab, and for 51 s with 3.
+    DRBD waits for `ko-count` times `timeout`, and for ever if `ko-count` is 0. With the default of
+    7, writes were held for 110 s in the lab, and for 51 s with 3.
 
     Write `ko-count 3;` in `net`.
     """
@@ -201,8 +202,8 @@ def slow_peer_holds_writes(site: Site) -> Hits:
 def resync_slow(site: Site) -> Hits:
     """A resynchronisation nearly stops while the primary writes.
 
-    Since DRBD 8.4 it falls to `c-min-rate`, whatever `resync-rate` says. At the default of 250
-    KiB/s, 100 GiB have no second copy for five days.
+    Since DRBD 8.4 its speed then falls to `c-min-rate`, whatever `resync-rate` says. At the default
+    of 250 KiB/s, 100 GiB have no second copy for five days.
 
     Allow about a third of what the disks and the link can do; for 1 Gbit/s, `c-min-rate 30M;` in
     `disk`.

@@ -16,7 +16,7 @@ from quorate.site.rules.rule import rule
 from quorate.site.site import Site
 
 HOLD_WRITES = FixLabel(
-    "Hold the writes of a primary that has lost its peer, until that is fenced or banned"
+    "Let a DRBD primary that loses its peer hold its writes until the peer is fenced or banned"
 )
 
 
@@ -43,8 +43,8 @@ def drbd_does_not_fence(site: Site) -> Hits:
 def isolated_primary_writes(site: Site) -> Hits:
     """A primary that is cut off acknowledges writes until it is fenced.
 
-    These writes are missing after the failover. `resource-only` holds no write, and DRBD's script
-    for 8.4 takes its peer for fenced although its own node has no quorum.
+    These writes are missing after the failover. `fencing resource-only` does not suspend writes,
+    and the handler of DRBD 8.4 assumes that the peer is fenced even if its own node has no quorum.
 
     With DRBD 8.4, type `quorate fence-peer > FILE`, and on each node type `install FILE
     /usr/local/sbin/`. Then write `fence-peer "/usr/local/sbin/fence-peer";` in `handlers`. Write

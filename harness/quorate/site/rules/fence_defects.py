@@ -236,8 +236,8 @@ def fence_delay_too_long(site: Site) -> Hits:
 def fencing_gives_up(site: Site) -> Hits:
     """Pacemaker gives up a fencing after ten attempts or fewer.
 
-    If a device refuses while it restarts, they are used up quickly: after 26 s in the lab. Guests
-    then stay down until the next recheck, by default for 15 minutes.
+    If a device refuses while it restarts, the attempts are used up quickly: after 26 s in the lab.
+    Guests then stay down until the next recheck, by default for 15 minutes.
 
     Type `crm_attribute -n stonith-max-attempts -v INFINITY`. That needs Pacemaker 1.1.17 or later.
     """

@@ -8,8 +8,8 @@ from quorate.site.edits.fix import ByHand, Edits, FixLabel
 from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.names import quotable
 from quorate.site.pacemaker import locations
-from quorate.site.read.cib import Resource
-from quorate.site.remedy import Code
+from quorate.site.read.cib import Resource, score
+from quorate.site.remedy import Code, Names
 from quorate.site.rules import proofs
 from quorate.site.rules.fencing import NAME_ITS_NODES
 from quorate.site.rules.hit import Hit, Hits, Subject
@@ -28,15 +28,16 @@ UNFENCING = FixLabel(
 
 @rule("error", stops="nothing")
 def fence_device_shares_power(site: Site) -> Hits:
-    """A node is fenced only by its own management controller.
+    """A node is fenced only by its own management controller (BMC, IPMI).
 
     When the node loses all power, so does the controller. The fencing fails, and nothing fails over
     until the administrator confirms it.
 
     Add a second fence device that does not need the node's power: a switched socket (PDU), or SBD.
-    Then make it the node's second fencing level, with its id for SWITCH. With pcs, type `pcs
-    stonith level add 1 NODE CONTROLLER` and `pcs stonith level add 2 NODE SWITCH`. With crmsh, type
-    `crm configure fencing_topology LEVELS`.
+    Then make it the node's last fencing level, with its id for SWITCH. With pcs, type `pcs stonith
+    level add 1 NODE CONTROLLER`. With pcs, type `pcs stonith level add NEXT NODE SWITCH`. With
+    crmsh, type `crm configure fencing_topology LEVELS`. With crmsh, type `echo 'fencing_topology
+    UPDATED' | crm configure load update -` to replace levels that exist.
     """
     controllers = [
         (node, device)
@@ -44,26 +45,44 @@ def fence_device_shares_power(site: Site) -> Hits:
         for device in node_fencing.devices
         if fence_device.is_on_board(device) and node_fencing.shares_power
     ]
-    levels = _crmsh_levels(site, {node: f"{device.id} SWITCH" for node, device in controllers})
+    new_levels = {
+        node: f"{_levels_in_crmsh(site, node) or device.id} SWITCH" for node, device in controllers
+    }
+    topology = _names_for_topology(site, new_levels)
     for node, device in controllers:
+        indexes = [score(level.get("index")) for level in fencing.levels_of(site, node)]
+        names = {
+            "NODE": node,
+            "CONTROLLER": None if indexes else device.id,
+            "NEXT": str(max(indexes, default=1) + 1),
+        }
         yield Hit(
             device.place,
             f"{device.id}: {device.type}",
             Subject(device.id, part=node),
             related=(node,),
-            names={"NODE": node, "CONTROLLER": device.id, **levels},
+            names={**names, **topology},
         )
 
 
-def _crmsh_levels(site: Site, new_levels: dict[str, str]) -> dict[str, str]:
-    """Return the levels of all nodes as crmsh writes them, with `new_levels` for some."""
-    old_levels = {
-        node: " ".join(level.get("devices", "") for level in fencing.levels_of(site, node))
-        for node in site.nodes
-    }
-    by_node = old_levels | new_levels
+def _levels_in_crmsh(site: Site, node: str) -> str:
+    """Return the fencing levels of `node` as crmsh writes them; "" if it has none."""
+    return " ".join(level.get("devices", "") for level in fencing.levels_of(site, node))
+
+
+def _names_for_topology(site: Site, new_levels: dict[str, str]) -> Names:
+    """Return the names for the command of crmsh that gives some nodes `new_levels`.
+
+    crmsh has the levels of all nodes in one statement, and refuses to create that a second time.
+    """
+    by_node = {node: _levels_in_crmsh(site, node) for node in site.nodes} | new_levels
     line = " ".join(f"{node}: {levels}" for node, levels in by_node.items() if levels)
-    return {"LEVELS": Code(line)} if re.fullmatch(r"[\w:,. -]+", line) else {}
+    used, unused = "LEVELS", "UPDATED"
+    if site.cib.find("fencing-topology"):
+        used, unused = unused, used
+    if re.fullmatch(r"[\w:,. -]+", line):
+        return {used: Code(line), unused: None}
+    return {unused: None}
 
 
 @rule("note", fix=REBOOT_ACTION)
@@ -175,8 +194,10 @@ def fence_cuts_one_supply(site: Site) -> Hits:
 
     With two power supplies the node goes on running, while its resources start elsewhere.
 
-    Put both devices in one fencing level. With pcs, type `pcs stonith level add 1 NODE DEVICES`.
-    With crmsh, type `crm configure fencing_topology LEVELS`.
+    Put both devices in one fencing level, and remove each level that has only one of them. With
+    pcs, type `pcs stonith level add 1 NODE DEVICES`. With crmsh, type `crm configure
+    fencing_topology LEVELS`. With crmsh, type `echo 'fencing_topology UPDATED' | crm configure load
+    update -` to replace levels that exist.
     """
     sockets_by_node = {}
     for node, node_fencing in fencing.of_each(site).items():
@@ -193,7 +214,7 @@ def fence_cuts_one_supply(site: Site) -> Hits:
             sockets[-1].place,
             f"{node}: {' or '.join(socket.id for socket in sockets)}",
             Subject(sockets[0].id, node),
-            names={"NODE": node, "DEVICES": levels[node], **_crmsh_levels(site, levels)},
+            names={"NODE": node, "DEVICES": levels[node], **_names_for_topology(site, levels)},
         )
 
 

@@ -25,7 +25,8 @@ SWITCH_ON = FixLabel(
 )
 NAME_ITS_NODES = FixLabel(
     "Tell Pacemaker which nodes the fence device switches",
-    "Only the names suggest that. Test it with `stonith_admin --reboot NODE`, in standby.",
+    "Only the names suggest which node that is. Afterwards, put the node into standby, and test "
+    "the device with `stonith_admin --reboot NODE`.",
 )
 
 

@@ -19,7 +19,7 @@ from quorate.site.rules.rule import Severity, rule
 from quorate.site.site import Site
 
 SOUND_HANDLER = FixLabel(
-    "Give DRBD a sound fence-peer handler, and the promotion enough time for it"
+    "Give DRBD a working fence-peer handler that ends before a promotion times out"
 )
 UNFENCE = FixLabel("Lift DRBD's ban when the replicas are in sync again")
 NEW_WRAPPER = FixLabel("Install this release's fence-peer wrapper")
@@ -138,7 +138,7 @@ def wrapper_outdated(site: Site) -> Hits:
 def split_brain_unnoticed(site: Site) -> Hits:
     """DRBD tells nobody of a split brain.
 
-    The data then has one copy until someone looks, or until the next failure.
+    The replicas then stay disconnected until someone looks, or until the next failure.
 
     Set `split-brain "/usr/lib/drbd/notify-split-brain.sh root";` in `handlers`.
     """

@@ -47,7 +47,7 @@ def order_probably_missing(site: Site) -> Hits:
 def colocation_probably_missing(site: Site) -> Hits:
     """A resource waits for some storage, and may run on another node.
 
-    If its data is there, it fails as soon as Pacemaker parts them.
+    If its data is there, it fails as soon as Pacemaker places them on different nodes.
 
     Add a colocation. If they run apart now, USER moves. With pcs, type `pcs constraint colocation
     add USER with STORAGE`. With crmsh, type `crm configure colocation ID inf: USER STORAGE`.
@@ -95,8 +95,8 @@ def daemon_order_missing(site: Site) -> Hits:
 def address_apart_from_service(site: Site) -> Hits:
     """Nothing keeps an IP address and a server on one node.
 
-    Pacemaker spreads them over the nodes, at the latest after a failover. Both then count as well,
-    and no client that uses the address reaches the server.
+    Pacemaker spreads them over the nodes, at the latest after a failover. Pacemaker shows both as
+    started, but no client that uses the address reaches the server.
 
     Add a colocation. If they run apart now, ADDRESS moves. With pcs, type `pcs constraint
     colocation add ADDRESS with SERVER`. With crmsh, type `crm configure colocation ID inf: ADDRESS

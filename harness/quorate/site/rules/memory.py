@@ -28,9 +28,10 @@ DOES_NOT_FIT = "Pacemaker starts a guest that does not fit"
 
 @rule("warning", DOES_NOT_FIT, fix=PLACE_BY_MEMORY, proved_by=proofs.ALL_GUESTS_ON_ONE_NODE)
 def utilization_ignored(site: Site) -> Hits:
-    """Resources state what they need, and Pacemaker ignores it.
+    """Resources have utilization attributes, but the placement-strategy ignores them.
 
-    After a failover it starts guests that do not fit, and the OOM killer may kill one of them.
+    After a failover Pacemaker starts guests that do not fit, and the OOM killer may kill one of
+    them.
 
     First give each node every attribute that a resource needs, or that resource stops. For VMs,
     type `crm_attribute --node NODE --utilization -n hv_memory -v MIB`, `crm_attribute --node NODE

@@ -21,8 +21,8 @@ Network = IPv4Network | IPv6Network
 LEAST_BONUS = 1000
 """Above a usual preference for a node, and below what DRBD gives a replica with current data."""
 DAMPEN = FixLabel(
-    "Wait until all nodes have pinged, before anything moves",
-    "A VM leaves a node without network later. The ping resource is reloaded or restarted.",
+    "Raise `dampen`, so that all nodes have pinged before anything moves",
+    "A VM takes longer to leave a node without network. The ping resource reloads or restarts.",
 )
 
 
@@ -30,8 +30,8 @@ DAMPEN = FixLabel(
 def ping_stops_everything(site: Site) -> Hits:
     """A ping rule has the score -INFINITY.
 
-    When the targets do not answer any node, as while a router restarts, the resource stops
-    everywhere.
+    If no node reaches the ping targets, as while a router restarts, the resource stops on all
+    nodes.
 
     Replace the ban by a bonus for each node that reaches a target. The bonus must be above the
     stickiness. With pcs, type `pcs constraint location RESOURCE rule score=SCORE not_defined NAME

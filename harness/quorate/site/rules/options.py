@@ -163,7 +163,8 @@ def _in_right_place(site: Site, value: Value) -> Edits:
 def resources_collide(site: Site) -> Hits:
     """Two resources manage the same guest, replica or address.
 
-    Each takes the other for itself. Pacemaker stops it, or runs it on two nodes.
+    Each resource sees the instance of the other one as its own. Pacemaker stops it, or runs it on
+    two nodes.
 
     Remove one of them, or fix its parameter: `crm_resource -r ID -p NAME -v VALUE`. Either way
     Pacemaker stops what both manage, and starts it again.

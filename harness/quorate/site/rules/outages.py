@@ -29,7 +29,7 @@ def _outage_hit(resource: Resource, node: str, text: str, kinds: tuple[str, ...]
 def service_stays_down(site: Site) -> Hits:
     """A service stays down after the loss of one node.
 
-    It does not fail over. It is out until that node is back, or until the administrator acts.
+    It stays down until that node is back, or until the administrator acts.
 
     Fix the reason; `crm_resource -r ID --constraints` shows what places the resource. If its ban is
     not meant, type `cibadmin --delete -X '<rsc_location id="BAN"/>'`.

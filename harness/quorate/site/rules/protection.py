@@ -24,13 +24,19 @@ MEMORY = frozendict(
         "/sys/kernel/mm/transparent_hugepage/enabled": "madvise",
     }
 )
-START_DELAY = FixLabel("Start Corosync at a boot only when the others have missed the node")
-OOM_SCORE = FixLabel("Keep the OOM killer from Corosync and Pacemaker")
-CPU_WEIGHT = FixLabel("Give Pacemaker a CPU share of its own")
-TIME_SLICE = FixLabel("Let Corosync's threads take turns every 4 ms")
+START_DELAY = FixLabel(
+    "Delay Corosync at a boot until the other nodes have noticed that the node was gone"
+)
+OOM_SCORE = FixLabel("Protect Corosync and Pacemaker from the OOM killer")
+CPU_WEIGHT = FixLabel(
+    "Give Pacemaker its own CPU share (CPUWeight), so that its monitors survive high load"
+)
+TIME_SLICE = FixLabel(
+    "Shorten the real-time slice to 4 ms, so that Corosync cannot keep a CPU from the VMs"
+)
 KEEP_USED_PAGES = FixLabel(
     "Kill a program when memory runs out, instead of letting the node hang",
-    "That can be a VM. Only programs that ask for huge pages still get them, as QEMU does.",
+    "The killed program can be a VM. Only programs that ask for huge pages, such as QEMU, get any.",
 )
 Nodes = tuple[str, ...]
 
@@ -56,7 +62,7 @@ def _setting_hit(site: Site, value: Value, text: str) -> Hit:
     is_race=True,
 )
 def fenced_node_returns_early(site: Site) -> Hits:
-    """Corosync may start before the other nodes have missed a fenced node.
+    """Corosync may start before the other nodes have noticed that a node was fenced.
 
     If the node boots within seconds, as a VM does, it hears of its own fencing. Its Pacemaker then
     stops, and stays stopped.

@@ -26,7 +26,7 @@ START_DEVICE_AGAIN = FixLabel(
     "Pacemaker's manual advises hours: a busy cluster may forget a failure before it acts on it.",
 )
 WAIT_FOR_FENCING = FixLabel(
-    "Start Corosync at a boot only when a fencing must have been confirmed",
+    "Delay Corosync at a boot until the fence device has had time to confirm a fencing",
     "After each boot, a node joins no sooner than the STONITH timeout, by default a minute.",
 )
 RESUME_PAUSED_VM = FixLabel(
@@ -35,7 +35,7 @@ RESUME_PAUSED_VM = FixLabel(
     "unless its resource is in maintenance.",
 )
 PROMOTE_ONLY_GOOD_DATA = FixLabel(
-    "Promote no replica that lacks data",
+    "Keep Pacemaker from promoting a replica whose data is not current",
     "The replica and its VM may restart once. If only the target of a resync can run the VM, "
     "that stays down until the resync has ended.",
 )
@@ -75,7 +75,8 @@ def _replicating(site: Site, nodes: Iterable[str]) -> tuple[str, ...]:
 def fence_device_stays_stopped(site: Site) -> Hits:
     """A fence device that could not be reached for a while is not started again.
 
-    It still fences, but nothing monitors it until you clean its failure up.
+    It still fences, but nothing monitors it until you clear its failure with `crm_resource
+    --cleanup`.
 
     Type `crm_resource -r ID --meta -p failure-timeout -v 60s`.
     """
@@ -146,7 +147,7 @@ def _latest_confirmation_s(site: Site) -> float:
 
 @rule("note", fix=RESUME_PAUSED_VM, proved_by=proofs.PAUSED_VM)
 def paused_vm_unnoticed(site: Site) -> Hits:
-    """The monitor of a VM takes a paused VM for a running one.
+    """The monitor of a VM reports a paused VM as running.
 
     A VM that somebody pauses and forgets stays down, and Pacemaker shows it as started.
 
@@ -176,7 +177,8 @@ def _resume_paused_vm(site: Site, vm: Resource) -> Edits:
 def resync_target_promoted(site: Site) -> Hits:
     """Pacemaker may promote the target of a resync, and then move the VM to the source.
 
-    It is a race when both nodes return at about the same time. The VM starts, stops and starts.
+    This can happen when both nodes boot at about the same time. The VM then starts, stops, and
+    starts again on the other node.
 
     Type `crm_resource -r ID -p adjust_master_score -v "0 0 THIRD FOURTH"` in a quiet hour, because
     the VM restarts.

@@ -15,7 +15,7 @@ from quorate.site.site import Site
 
 @rule("error", about="syntax")
 def drbd_syntax_error(site: Site) -> Hits:
-    """No version of drbdadm takes a file.
+    """A file of DRBD has a syntax error, for every version of drbdadm.
 
     Each call of drbdadm fails, so Pacemaker can neither start nor promote a replica.
 

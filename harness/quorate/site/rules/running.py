@@ -214,7 +214,7 @@ def guest_not_as_defined(site: Site) -> Hits:
 def bridge_not_connected(site: Site) -> Hits:
     """The bridge of a VM leads nowhere on one node.
 
-    The VM starts there and counts as well, and no client reaches it.
+    The VM starts there and Pacemaker shows it as started, but no client reaches it.
 
     On NODE, `ip link show master BRIDGE` lists its ports. Add the port, or fix its link.
     """

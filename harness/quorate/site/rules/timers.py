@@ -71,7 +71,7 @@ def _default_timeouts(site: Site, drbd: Drbd) -> Edits:
     "warning", "Pacemaker promotes a replica before", fix=SHORT_PING_INT, proved_by=proofs.POWER_CUT
 )
 def lost_peer_noticed_late(site: Site) -> Hits:
-    """DRBD misses a lost peer later than Corosync does.
+    """DRBD notices a lost peer later than Corosync does.
 
     The first promotion can fail. With the default of 10 s, the promotion took 12.6 s in the lab
     instead of 7.7 s.
@@ -107,8 +107,9 @@ def _short_ping_int(site: Site, drbd: Drbd) -> Edits:
 def handler_outlasts_promotion(site: Site) -> Hits:
     """DRBD's fence-peer handler may wait for as long as a promotion may take, or longer.
 
-    After `systemctl stop pacemaker` on the primary, it waits for all of that time. The promotion
-    times out, and the node that still serves is fenced. In the lab, a guest was out for over 387 s.
+    After `systemctl stop pacemaker` on the primary, the handler waits for its whole timeout. The
+    promotion times out, and the node that still serves is fenced. In the lab, a guest was out for
+    over 387 s.
 
     Give `op promote` more time than the handler's `--timeout`, and put a node into standby before
     you stop Pacemaker.
@@ -184,7 +185,7 @@ def _longer_handler(site: Site, drbd: Drbd, needed_s: float) -> Edits:
 
 @rule("error", fix=LONGER_PROMOTION, proved_by=proofs.POWER_CUT)
 def promotion_ends_before_drbd(site: Site) -> Hits:
-    """A promotion times out before DRBD misses the lost primary.
+    """A promotion times out before DRBD notices that the primary is lost.
 
     Until then DRBD refuses a second primary. The promotion fails, and the outage goes on.
 

@@ -71,8 +71,8 @@ def corosync_3_differs(site: Site) -> Hits:
 def handler_misreads_cib(site: Site) -> Hits:
     """The fence-peer handler of drbd-utils before 9.28 misreads the CIB of Pacemaker 2.1.7 and 3.
 
-    It does not see that a peer was fenced, and waits until its timeout. DRBD promotes nothing
-    meanwhile. With `resource-and-stonith`, it also holds the writes of a primary. Debian 12 and 13
+    It does not see that a peer was fenced, and waits until its timeout. No replica is promoted
+    meanwhile, and with `resource-and-stonith` the writes of a primary wait too. Debian 12 and 13
     have drbd-utils 9.22.
 
     With DRBD 8.4, type `quorate fence-peer > FILE`, and on each node type `install FILE

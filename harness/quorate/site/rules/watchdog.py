@@ -86,7 +86,7 @@ def _watchdog_wait(site: Site, wait_s: int) -> Edits:
 
 @rule("error")
 def watchdog_missing(site: Site) -> Hits:
-    """Pacemaker relies on a watchdog that nothing sets off.
+    """Pacemaker relies on a watchdog that nothing triggers.
 
     A node that hangs or is cut off counts as fenced while it runs. If SBD does not run at all,
     Pacemaker exits.

@@ -52,5 +52,6 @@ def code_in(name):
 
 def pattern_of(code):
     """A word in capitals stands for any value, and in DRBD's `hosts` for several."""
-    pattern = re.escape(code).replace("HOSTS;", "[^;]+;").replace("LEVELS", ".+")
+    pattern = re.escape(code).replace("HOSTS;", "[^;]+;")
+    pattern = re.sub("LEVELS|UPDATED", ".+", pattern)
     return re.sub(r"\b(?!INFINITY|SBD_|STP)[A-Z][A-Z_]+\d?\b|…", r"[^ ]+", pattern)

@@ -42,7 +42,7 @@ def running_with(tool, tmp_path, *edits):
 
 
 def paste(cluster, commands, tool, rule):
-    assert {command.split()[0] for command in commands} == {tool}
+    assert {command.rpartition("| ")[2].split()[0] for command in commands} == {tool}
     for command in commands:
         cluster.type(command.replace("SWITCH", "pdu"))
     assert (RULES[rule].remarks(cluster.site), cluster.stopped) == ((), set())
@@ -52,7 +52,11 @@ def paste(cluster, commands, tool, rule):
 @pytest.mark.parametrize("tool", ["crm", "pcs"])
 @pytest.mark.parametrize(
     ("rule", "edits"),
-    [("fencing-gives-up", [NO_REPEATS]), ("fence-device-shares-power", [IPMI])],
+    [
+        ("fencing-gives-up", [NO_REPEATS]),
+        ("fence-device-shares-power", [IPMI]),
+        ("fence-device-shares-power", [IPMI, "crm.txt | | fencing_topology east: fence-east"]),
+    ],
 )
 def test_they_are_for_the_clusters_tool_and_clear_the_finding(quorate, tmp_path, tool, rule, edits):
     cluster, files = running_with(tool, tmp_path, *edits)
@@ -87,7 +91,9 @@ def test_a_ping_ban_that_does_more_gets_no_command_that_deletes_it(quorate, tmp_
 def test_the_wrapper_stands_once_and_its_commands_install_it(quorate, tmp_path):
     edits = "PACEMAKER_3", "crm.txt | =120s | =90s", "drbd.res | -and-stonith | -only"
     output = quorate("check", edited(tmp_path / "cluster", *edits)).out
-    assert "Change this first: Give DRBD a sound fence-peer handler" in output.partition("\n\n")[0]
+    assert (
+        "Change this first: Give DRBD a working fence-peer handler" in output.partition("\n\n")[0]
+    )
     assert output.count("quorate fence-peer") == 1
     write, install = commands_in(output, "handler-misreads-cib")
     assert commands_in(output, "handler-outlasts-promotion") == [write, install]
