@@ -55,7 +55,7 @@ def by_urgency(checked: Checked) -> list[BrokenRule]:
     causes = {rule for f in findings for spot in f.remarks for rule in spot.fix.follows}
     worst_cut = site_words.worst_power_cut(checked)
     worst_reasons = site_words.services_down(checked, worst_cut)[0].causes if worst_cut else ()
-    for_today = site_words.upgrade_findings_for_today(checked)
+    obstacles = site_words.obstacles_by_version(checked)
 
     def rank(finding: BrokenRule) -> int:
         """Return the class of `finding`. Within a class, the catalogue has the order."""
@@ -69,7 +69,7 @@ def by_urgency(checked: Checked) -> list[BrokenRule]:
             # New hardware takes weeks, and the other errors need not wait for it.
             rule.severity == "error" and rule.name != fence_device_shares_power.name,
             rule.severity == "error",
-            finding in for_today,
+            finding in obstacles,
             True,
         ]
         return classes.index(True)
@@ -102,11 +102,11 @@ def _add_fix(finding: BrokenRule, changes: list[Change]) -> None:
         changes.append(Change(len(changes) + 1, [finding], edits, [c.number for c in needed]))
 
 
-def first_change(changes: list[Change]) -> str:
-    """Return the sentence that names the first of `changes`; "" without an error or a warning."""
-    severities = {finding.rule.severity for change in changes for finding in change.findings}
-    if severities.isdisjoint(("error", "warning")):
+def first_change(checked: Checked) -> str:
+    """Return the sentence that names the most urgent change; "" if none is urgent."""
+    if not (checked.of("error", "warning") or site_words.obstacles_by_version(checked)):
         return ""
+    changes = changes_of(checked)
     verb = "Change" if changes[0].edits else "Fix"
     return f"{verb} this first: {changes[0].title} See fix 1."
 

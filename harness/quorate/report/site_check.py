@@ -53,7 +53,7 @@ def text(
 ) -> Iterator[str]:
     """Yield the lines for a terminal: the verdict, the findings, their fixes, and then the rest."""
     changes = site_changes.changes_of(checked)
-    head = [*_head(checked, difference, view, changes)]
+    head = [*_head(checked, difference, view)]
     yield from head
     if difference:
         yield from _change_sections(difference)
@@ -93,9 +93,7 @@ def _findings_and_fixes(
         yield from ("", f"{heading} (-v explains them, and has their fixes)", *wrapped(lesser, 2))
 
 
-def _head(
-    checked: Checked, difference: Difference | None, view: View, changes: list[Change]
-) -> Iterator[str]:
+def _head(checked: Checked, difference: Difference | None, view: View) -> Iterator[str]:
     """Yield the first lines: the counts, the verdict, what was not read, and the first change."""
     yield f"{words.name(checked, difference)}: {words.result([checked], difference)}"
     if view.with_verdict:
@@ -105,16 +103,16 @@ def _head(
     if unread[PLACES:]:
         yield f"  and {len(unread) - PLACES} more; --page and --json have all"
     if not (difference or unread):
-        yield from wrapped([site_changes.first_change(changes)], 2)
+        yield from wrapped([site_changes.first_change(checked)], 2)
     yield from wrapped(words.without_version(checked), 2)
 
 
 def _is_explained(checked: Checked, change: Change, view: View) -> bool:
     """Return whether `view` has the instructions for `change`, and explains its findings."""
     severities = {*view.explained} if checked.of("error") else {*view.explained, "warning"}
-    for_today = words.upgrade_findings_for_today(checked)
+    obstacles = words.obstacles_by_version(checked)
     return not view.is_short or any(
-        finding.rule.severity in severities or finding in for_today for finding in change.findings
+        finding.rule.severity in severities or finding in obstacles for finding in change.findings
     )
 
 

@@ -324,13 +324,25 @@ def _failover_sentence(checked: Checked) -> str:
                 f"The failover of {cut.nodes[0]} is at risk: if it loses power, nobody fences it."
             )
     for cut in cuts:
-        alarms = (line for line in outcome(replace(cut, shares_power=False)) if is_alarm(line))
+        fates = [fate for fate in cut.fates if fate.what != "restarts"]
+        alarms = filter(is_alarm, outcome(replace(cut, shares_power=False, fates=fates)))
         if alarm := next(alarms, ""):
-            return f"The failover of {cut.nodes[0]} is at risk: {alarm}."
+            return f"The failover of {cut.nodes[0]} is at risk. {alarm}."
     if any(finding.rule.name != fence_device_shares_power.name for finding in checked.of("error")):
         return "Do not rely on a failover before you have fixed the errors."
+    verdict = _verdict_without_errors(checked, cuts)
+    for cut in cuts:
+        if names := [fate.resource for fate in cut.fates if fate.what == "restarts"]:
+            return f"{verdict} If {cut.nodes[0]} loses power, {named(names)} will restart too."
+    return verdict
+
+
+def _verdict_without_errors(checked: Checked, cuts: Sequence[Forecast]) -> str:
+    """Return the verdict if no power cut leaves a service down, with what the files leave open."""
     if not any(fate.what in ("starts", "promoted") for cut in cuts for fate in cut.fates):
         return "No resource changes its node when a node loses power."
+    if obstacles_by_version(checked):
+        return "Whether this cluster fails over depends on its version of Pacemaker."
     if any(cut.fencing == "unknown" for cut in cuts):
         return "Each node's resources fail over if its fencing works, which the files do not show."
     if disks := [part.label for part in vm_parts.maybe_shared(checked.site)]:
@@ -427,10 +439,15 @@ def fixes(number: int) -> str:
     return "1 fix" if number == 1 else f"{number} fixes"
 
 
-def upgrade_findings_for_today(checked: Checked) -> list[BrokenRule]:
+def _upgrade_findings_for_today(checked: Checked) -> list[BrokenRule]:
     """Return the findings about the next release that may hold today, for all that is known."""
     later = [] if versions.pacemaker(checked.site) else checked.of("upgrade")
     return [finding for finding in later if finding.rule.in_use]
+
+
+def obstacles_by_version(checked: Checked) -> list[BrokenRule]:
+    """Return the findings that prevent a failover if the unknown version of Pacemaker is recent."""
+    return [finding for finding in _upgrade_findings_for_today(checked) if finding.rule.explains]
 
 
 def without_version(checked: Checked) -> list[str]:
@@ -438,7 +455,7 @@ def without_version(checked: Checked) -> list[str]:
     unknown = "The files name no version of Pacemaker. If yours is recent, this applies today"
     return [
         Alarm(f"{unknown}: {finding.rule.title} [{finding.rule.name}]")
-        for finding in upgrade_findings_for_today(checked)
+        for finding in _upgrade_findings_for_today(checked)
     ]
 
 

@@ -161,14 +161,21 @@ def test_the_comment_that_libvirt_writes_is_no_unread_line(tmp_path):
 
 
 CONCLUSIONS = {
-    "By the forecast, each node's VMs fail over.": (),
-    "VMs fail over, unless its BMC loses power too.": ("crm.txt | fence_apc | fence_ipmilan",),
+    "By the forecast, each node's VMs fail over.": ("WRAPPER",),
+    "depends on its version of Pacemaker.": (),
+    "VMs fail over, unless its BMC loses power too.": (
+        "WRAPPER",
+        "crm.txt | fence_apc | fence_ipmilan",
+    ),
     "power, mail will be down: nobody can fence east (it has no fence device).": (
         "crm.txt | list=east | list=other",
     ),
     "before you have fixed the errors.": ("mail.xml | none | unsafe",),
     "no resource moves the disk /dev/guests/b.": ("mail.xml | drbd0 | guests/b",),
-    "only if all nodes share the disk /dev/mapper/mpatha.": ("mail.xml | drbd0 | mapper/mpatha",),
+    "only if all nodes share the disk /dev/mapper/mpatha.": (
+        "WRAPPER",
+        "mail.xml | drbd0 | mapper/mpatha",
+    ),
     "is not known: a part was not read.": ("shop.xml | | <domain type='kvm'><name>",),
 }
 

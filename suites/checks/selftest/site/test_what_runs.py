@@ -123,6 +123,12 @@ def test_a_service_in_a_guest_node_shares_the_fate_of_its_vm(tmp_path, node, edi
     assert line in after_power_cut(tmp_path, node, *GUEST_NODE, *edits)
 
 
+def test_the_verdict_names_a_service_that_restarts_with_its_vm(tmp_path):
+    monitored = "crm.txt | imap Dummy | imap Dummy op monitor interval=9"
+    verdict = conclusion(checked(edited(tmp_path, "WRAPPER", *GUEST_NODE, monitored)))
+    assert verdict.endswith("If east loses power, imap will restart too.")
+
+
 @pytest.mark.parametrize("fault", ["PACEMAKER_3", 'drbd.res | fence-peer " | # "'])
 def test_with_resource_only_a_broken_handler_stops_only_a_promotion(tmp_path, fault):
     edits = fault, "drbd.res | resource-and-stonith | resource-only", "crm.txt | =120s | =90s"
