@@ -2,7 +2,6 @@
 
 import lzma
 import re
-import shutil
 from dataclasses import replace
 from pathlib import Path
 from urllib.parse import unquote, urlsplit
@@ -40,7 +39,6 @@ pytestmark = pytest.mark.slow
 PAGES = ("report", "comparison", "history", "check", "incidents")
 VIEWS = {"desk": (1280, "screen"), "phone": (390, "screen"), "A4": (673, "print")}
 """The width in pixels; that of A4 is without its margins."""
-QUIET = ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-sync"]
 FILE = "suites/failover/test_power_cut.py"
 
 
@@ -78,16 +76,6 @@ def pages(tmp_path_factory):
     )
     write_incidents(explain([unpack_incidents(folder) / "bad_include"]), folder / "incidents.html")
     return folder
-
-
-@pytest.fixture(scope="module")
-def browser():
-    """The Chromium of this machine."""
-    from playwright.sync_api import sync_playwright
-
-    chromium = shutil.which("chromium") or pytest.exit("no browser: apt-get install chromium", 2)
-    with sync_playwright() as playwright:
-        yield playwright.chromium.launch(executable_path=chromium, args=QUIET)
 
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
