@@ -180,7 +180,7 @@ class Observation:
         stores = {
             store for store in self._stores if guests is None or store.partition(".")[0] in names
         }
-        served = "each store acknowledges a write"
+        served = "each VM has accepted a test write"
         wait_until(
             served,
             lambda: stores <= self._stores_written_since(since_s),

@@ -24,6 +24,7 @@ from quorate.record.timeline import Timeline
 from quorate.services.catalogue import Writer, stores_of
 from quorate.services.client import ServiceClient
 from quorate.services.connection import RefusedError, refused
+from quorate.text import counted
 
 PERIOD_BEFORE_FAULT = 4 * PROBE_PERIOD
 """Longest period while the first fault is prepared, so that some writes are in flight then."""
@@ -168,7 +169,7 @@ class WriteWorkload(Observer):
     def _await_writes(self, count: int, *, within_last: timedelta) -> None:
         """Wait until that many of the latest writes to each store are acknowledged."""
         wait_while_observed(
-            f"each store acknowledges {count} in a row",
+            f"each VM has accepted {counted(count, 'test write')} without an error",
             self._state,
             lambda _: (
                 self._burst.is_enough

@@ -61,7 +61,11 @@ class Statement(BaseModel):
         first = f"the test injected a fault ({self.fault})."
         if self.cause:
             return f"{first} The cluster did not cope, because {self.cause}"
-        return f"{first} What gave up was not found: fetch {self.fetch}." if self.fetch else ""
+        return (
+            f"{first} Why the cluster did not cope is not known: fetch {self.fetch}."
+            if self.fetch
+            else ""
+        )
 
     @property
     def lines(self) -> list[str]:

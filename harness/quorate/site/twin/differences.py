@@ -32,7 +32,8 @@ def _compare_findings(original: Checked, twin: Checked, notes: Notes) -> None:
             notes.left_out.add("The twin has fewer of these findings of `quorate check`", rule)
         elif rule in errors:
             notes.left_out.add(
-                "Certainty that a test fails for these errors, which the twin keeps", rule
+                "The twin keeps these errors of `quorate check`, but a test may pass despite them",
+                rule,
             )
     if added := [rule for rule, places in after.items() if places > before.get(rule, 0)]:
         notes.replaced.add("The twin adds these findings of `quorate check`", *added)

@@ -174,7 +174,9 @@ def test_a_mistake_of_another_guest_is_not_shown(tmp_path):
     found = state(lost, honest(), folder)
     assert (found.cause, found.fix) == ("", "")
     assert "replication-asynchronous" in found.also
-    assert "(power cut of alpha). What gave up was not found: fetch " in found.lines[1]
+    assert (
+        "(power cut of alpha). Why the cluster did not cope is not known: fetch " in found.lines[1]
+    )
     assert "replication-asynchronous" not in "".join(found.lines)
 
 

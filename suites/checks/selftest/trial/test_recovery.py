@@ -48,7 +48,7 @@ def test_without_a_write_to_each_store_the_cluster_has_not_recovered(begun, stag
     acknowledges(stage, *others)
     stage.timeline.note(write(settled_s - 0.1, 900, store=last, took_s=1))  # sent too early
     stage.timeline.note(write(settled_s + 1, 901, store=last, good=False))
-    with pytest.raises(Timeout, match=r"^not in 120 s: each store acknowledges a write"):
+    with pytest.raises(Timeout, match=r"^not in 120 s: each VM has accepted a test write"):
         begun.recover()
     assert stage.clock.now_s == settled_s + stage.lab.timings.patience_s
     assert not stage.timeline.knows(Recovered)
@@ -89,7 +89,7 @@ def test_a_guest_that_is_being_stopped_is_read_when_it_serves_again(begun, stage
     """It answers until its shutdown reaches its services, and then its stores cannot be read."""
     healthy, stage.status = stage.status, stopping(stage, "web")
     stage.clock.after(5, partial(setattr, stage, "status", healthy))
-    with pytest.raises(Timeout, match="each store acknowledges a write"):
+    with pytest.raises(Timeout, match="each VM has accepted a test write"):
         begun.passed()
     assert stage.done.count("web answered") == 2
     assert not stage.timeline.knows(Closed)

@@ -41,7 +41,7 @@ def test_it_starts_when_each_store_has_acknowledged_and_writes_until_it_is_stopp
 @pytest.mark.usefixtures("clock")
 def test_a_store_that_takes_no_write_keeps_the_test_from_its_start(workload, redis):
     redis.problem = RefusedError("TimeoutError")
-    with pytest.raises(Timeout, match="each store acknowledges 1 in a row"):
+    with pytest.raises(Timeout, match="each VM has accepted 1 test write without"):
         workload.start()
 
 
@@ -69,7 +69,7 @@ def test_writes_that_are_no_longer_recent_let_no_fault_come(workload, monkeypatc
     monkeypatch.setattr(module, "RECENT", timedelta())
     monkeypatch.setattr(module, "FIRST_WRITES", timedelta(seconds=0.2))
     workload.start()
-    with pytest.raises(Timeout, match="each store acknowledges 2 in a row"):
+    with pytest.raises(Timeout, match="each VM has accepted 2 test writes without"):
         workload.before_fault()
 
 
@@ -86,7 +86,7 @@ def test_a_store_that_loses_every_second_write_keeps_a_fault_from_coming(
         return 1
 
     monkeypatch.setattr(file, "write", lossy)
-    with pytest.raises(Timeout, match="each store acknowledges 2 in a row"):
+    with pytest.raises(Timeout, match="each VM has accepted 2 test writes without"):
         workload.before_fault()
 
 
