@@ -3,6 +3,7 @@
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from textwrap import shorten
+from typing import NamedTuple
 
 from quorate.compare.comparison import Comparison, Reused
 from quorate.compare.one_test import short_name
@@ -11,7 +12,7 @@ from quorate.compare.story import Proof
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Verdict
 from quorate.risks.risk import Risk, why_not_accepted
-from quorate.runs.rows import BY_OPTION, Row, Standing
+from quorate.runs.rows import BY_OPTION, Row, Standing, answer
 from quorate.site.check.unused_risks import misspelt_risks, unused_in_rows
 from quorate.site.rules.spelling import nearly, question
 from quorate.text import named
@@ -27,16 +28,49 @@ GRAVEST = ("I5", "I1:", "I2:", "limit.lost", "unended", "I", "expected", "limit.
 """How the names of a test's rows begin, in the order in which they lead its line."""
 
 
+class Point(NamedTuple):
+    """The rows that a reader takes as one: those of one name, or all worse ones of a test."""
+
+    name: str
+    """By which a person accepts all of them."""
+    row: Row
+    """The gravest."""
+    others: Sequence[Row]
+    advice: dict[str, str]
+    """The cause and the fix, or who has accepted it and why, by their labels."""
+
+    @property
+    def text(self) -> str:
+        """What the gravest row says, and whether that may be chance."""
+        doubt = "(too few runs to be sure) " if self.row.may_be_chance else ""
+        return f"{doubt}{self.row.text}"
+
+
+def answer_in_words(rows: Sequence[Row]) -> str:
+    """Return the answer that `rows` give. A pass that needed an acceptance says whose."""
+    status, accepted = answer(rows), accepted_changes(rows)
+    if status is not Exit.OK or not accepted:
+        return ANSWERS[status]
+    standings = " or ".join(dict.fromkeys(row.standing for row in accepted))
+    people = " and ".join(dict.fromkeys(row.accepted_by for row in accepted))
+    return f"{ANSWERS[status]} What is {standings} was accepted by {people}."
+
+
+def accepted_changes(rows: Iterable[Row]) -> list[Row]:
+    """Return those of `rows` that would forbid a pass, if nobody had accepted them."""
+    return [row for row in rows if row.accepted_by and row.standing is not Standing.NOT_WORSE]
+
+
 def last_screen(comparison: Comparison) -> Iterator[str]:
     """Yield the lines that sum up `comparison` on a terminal, without the final answer."""
     rows = comparison.rows
-    yield from _section("The change", [[text] for text in _parts_of_change(rows)])
+    yield from _section("The change", [[text] for text in parts_of_change(rows)])
     fixed = [[_proof_line(proof)] for proof in comparison.proofs if proof.fixed]
     yield from _section("Fixes", fixed, 4 * MOST)
     yield from _section("The steps", [[row.text] for row in rows if _has_run_steps(row)])
     if still := [*dict.fromkeys(proof.rule for proof in comparison.proofs if not proof.fixed)]:
         yield f"Still found by the check, as before: {named(still, MOST)}"
-    yield from _section("When it is applied", [[text] for text in _outage_lines(rows)], len(rows))
+    yield from _section("When it is applied", [[text] for text in outage_lines(rows)], len(rows))
     tested = [[_outcome_line(outcome, comparison.reused)] for outcome in comparison.outcomes]
     yield from _section("Tested", tested, 3 * MOST)
     yield from open_rows(rows)
@@ -52,12 +86,12 @@ def _has_run_steps(row: Row) -> bool:
     return row.name == "steps" and row.standing is Standing.NOT_WORSE
 
 
-def _parts_of_change(rows: Iterable[Row]) -> list[str]:
+def parts_of_change(rows: Iterable[Row]) -> list[str]:
     """Return what the change consists of, one text for each part among `rows`."""
     return [row.event or row.text for row in rows if row.name.startswith("part:")]
 
 
-def _outage_lines(rows: Iterable[Row]) -> list[str]:
+def outage_lines(rows: Iterable[Row]) -> list[str]:
     """Return one line for each kind of restart, move or demotion, with its resources."""
     resources_by_event: dict[str, list[str]] = {}
     for row in rows:
@@ -69,8 +103,8 @@ def _outage_lines(rows: Iterable[Row]) -> list[str]:
 def blaming_the_change(rows: Sequence[Row]) -> Iterator[Row]:
     """Yield `rows`, naming the change as the cause in each that a test surely shows worse."""
     change = (
-        f"the change ({named(_parts_of_change(rows), 2)})."
-        if _parts_of_change(rows)
+        f"the change ({named(parts_of_change(rows), 2)})."
+        if parts_of_change(rows)
         else "the change."
     )
     for row in rows:
@@ -82,10 +116,13 @@ def blaming_the_change(rows: Sequence[Row]) -> Iterator[Row]:
 def open_rows(rows: Sequence[Row]) -> Iterator[str]:
     """Yield the lines that list the accepted, the worse and the unknown `rows`."""
     yield from _section("Accepted", _entries_of_rows(row for row in rows if row.accepted_by))
-    rows = _typo_rows(rows) or rows
     for standing in (Standing.WORSE, Standing.UNKNOWN):
-        of_standing = (row for row in rows if row.is_open and row.standing is standing)
-        yield from _section(standing.capitalize(), _entries_of_rows(of_standing))
+        yield from _section(standing.capitalize(), _entries_of_rows(reasons(rows, standing)))
+
+
+def reasons(rows: Sequence[Row], standing: Standing) -> list[Row]:
+    """Return the open `rows` of one `standing`, without those that may follow from a typo."""
+    return [row for row in _typo_rows(rows) or rows if row.is_open and row.standing is standing]
 
 
 def _typo_rows(rows: Iterable[Row]) -> list[Row]:
@@ -143,25 +180,42 @@ def _rank_by_gravity(row: Row) -> int:
     return next(rank for rank, prefix in enumerate(GRAVEST) if row.name.startswith(prefix))
 
 
-def _entries_of_rows(rows: Iterable[Row]) -> list[list[str]]:
-    """Return the lines for each name among `rows`. A cause or a fix is given only once."""
-    entries: list[list[str]] = []
-    given_advice: set[str] = set()
+def points(rows: Iterable[Row]) -> Iterator[Point]:
+    """Yield a point for each name among `rows`. A cause or a fix is given only once."""
+    given: set[tuple[str, str]] = set()
     for name, (row, *others) in _rows_by_line(rows).items():
-        advice = [line for line in _advice_lines(row) if line not in given_advice]
-        doubt = "(too few runs to be sure) " if row.may_be_chance else ""
         is_mirrored = name.startswith("forecast:")  # the other node's row says the same
-        more = f"; the page has {len(others)} more" if others and not is_mirrored else ""
-        entries.append([f"[{name}] {doubt}{row.text}{more}", *advice])
-        given_advice.update(advice)
+        advice = _new_advice(row, given) if row.is_open else _acceptance(row)
+        yield Point(name, row, [] if is_mirrored else others, advice)
+
+
+def _entries_of_rows(rows: Iterable[Row]) -> list[list[str]]:
+    """Return the lines of a terminal for each point among `rows`."""
+    entries = []
+    for point in points(rows):
+        more = f"; the page has {len(point.others)} more" if point.others else ""
+        entries.append([f"[{point.name}] {point.text}{more}", *_labelled(point.advice)])
     return entries
 
 
-def _advice_lines(row: Row) -> list[str]:
-    """Return the cause and the fix of an open `row`, or the reason of an accepted one."""
-    reason = "" if row.reason in ("", BY_OPTION) else f"{row.reason} ({row.accepted_by})"
-    parts = {"Cause": row.cause, "Fix": row.fix} if row.is_open else {"Reason": reason}
-    return [f"{label}: {text}" for label, text in parts.items() if text]
+def _new_advice(row: Row, given: set[tuple[str, str]]) -> dict[str, str]:
+    """Return the cause and the fix of `row` unless they are among `given`, and add them there."""
+    parts = (("Cause", row.cause), ("Fix", row.fix))
+    advice = {label: text for label, text in parts if text and (label, text) not in given}
+    given.update(parts)
+    return advice
+
+
+def _acceptance(row: Row) -> dict[str, str]:
+    """Return who has accepted `row`, and why, under a label."""
+    if row.reason in ("", BY_OPTION):
+        return {"Accepted by": f"{row.accepted_by}{', with --accept' if row.reason else ''}"}
+    return {"Reason": f"{row.reason} ({row.accepted_by})"}
+
+
+def _labelled(parts: dict[str, str]) -> list[str]:
+    """Return each of `parts` as `Label: text`."""
+    return [f"{label}: {text}" for label, text in parts.items()]
 
 
 def _section(title: str, entries: Sequence[Sequence[str]], most: int = MOST) -> Iterator[str]:
@@ -192,9 +246,15 @@ def verdict_counts(verdicts: Sequence[Verdict]) -> str:
     )
 
 
-def table_cells(rows: Iterable[Row]) -> Iterator[tuple[str, str, str]]:
+def table_cells(rows: Iterable[Row], *, with_advice: bool = True) -> Iterator[tuple[str, ...]]:
     """Yield `rows` as the cells of a table for a page, after its head."""
-    yield "row", "result", "what"
+    yield "Result", "What", "Name"
+    given: set[tuple[str, str]] = set()
     for row in rows:
         by = f", accepted by {row.accepted_by}" if row.accepted_by else ""
-        yield row.name, row.standing + by, " | ".join([row.text, *_advice_lines(row)])
+        parts = [row.text]
+        if with_advice and row.is_open:
+            parts += _labelled(_new_advice(row, given))
+        elif with_advice and row.accepted_by:
+            parts += _labelled(_acceptance(row))
+        yield row.standing + by, " | ".join(parts), row.name

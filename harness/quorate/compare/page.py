@@ -2,19 +2,19 @@
 
 import json
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import asdict
+from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from pydantic import TypeAdapter, ValidationError
+from pydantic import BaseModel, ValidationError, field_validator
 from rich.console import Console
 
-from quorate.compare.answer import ANSWERS, table_cells, verdict_counts
+from quorate.compare.answer import table_cells, verdict_counts
 from quorate.compare.comparison import Comparison
 from quorate.compare.measures import Measure
 from quorate.compare.one_test import short_name
 from quorate.compare.outcome import Outcome
-from quorate.compare.story import Proof, summary
+from quorate.compare.story import Proof
 from quorate.errors import InputError
 from quorate.files import write_text
 from quorate.judge.judgement import Verdict
@@ -23,7 +23,8 @@ from quorate.report.verdicts import Rows, table
 from quorate.runs.rows import Row, Standing, answer
 from quorate.runs.run_folder import read_values
 lazy from quorate.compare.drawing import draw_distributions
-lazy from quorate.report.overview import Run
+lazy from quorate.compare.sheet import Sheet
+lazy from quorate.report.overview import Run, twins_of
 lazy from quorate.report.page import write_page
 
 FILE = "comparison"
@@ -39,6 +40,25 @@ class Runs(NamedTuple):
     after: Sequence[Path]
 
 
+class Stored(BaseModel):
+    """What a gate has stored with its run, and the results of its tests do not tell."""
+
+    rows: list[Row] = []
+    proofs: list[Proof] = []
+    remarks: list[str] = []
+    """What the tests cannot tell, or why none ran."""
+    subject: str = ""
+    """The change in words."""
+
+    @field_validator("proofs", mode="before")
+    @classmethod
+    def _without_old_proofs(cls, proofs: object) -> object:
+        """Drop the `proofs` of 0.9.0. They have no state, so nobody could count them."""
+        if not isinstance(proofs, list):
+            return proofs
+        return [proof for proof in proofs if isinstance(proof, dict) and "state" in proof]
+
+
 def show(comparison: Comparison) -> None:
     """Print the tables of `comparison`, and what they mean."""
     console = Console(width=WIDTH)
@@ -49,50 +69,56 @@ def show(comparison: Comparison) -> None:
         console.print(line, markup=False, soft_wrap=True)
 
 
-def write(
-    comparison: Comparison, runs: Runs, page: Path, remarks: Sequence[str] = (), subject: str = ""
-) -> None:
-    """Write the comparison of these runs as a page, with a drawing of the repeated outages.
-
-    `remarks` stand above the signatures, and `subject` names the change.
+def write(comparison: Comparison, runs: Runs, page: Path) -> None:
+    """Write the comparison of these runs as a page. A gate's run brings its fixes and remarks.
 
     Raises:
         InputError: a file of a run is damaged.
         LabError: the page cannot be written.
     """
-    folders = {"Before": runs.before, "After": runs.after}
-    sides = {side: [Run(run.resolve().name, run) for run in folders[side]] for side in folders}
-    repeated = [
-        measure for measure in comparison.measures if measure.is_outage and measure.pairs_s[1:]
-    ]
-    warnings = [*_warning_lines(comparison)]
-    write_page(
-        "comparison",
-        page,
-        sides={side: sides[side] for side in sides if sides[side]},
-        subject=subject,
-        summary=summary(comparison.proofs),
-        story=_story_tables(comparison),
-        outcomes=comparison.outcomes,
-        status=answer(comparison.rows),
-        answer=ANSWERS[answer(comparison.rows)],
-        rows=[*table_cells(comparison.rows)],
-        conclusions=[line for line in conclusions(comparison) if line not in warnings],
-        remarks=remarks,
-        warnings=warnings,
-        tables=_detail_tables(comparison),
-        svg=draw_distributions(repeated) if repeated else "",
-    )
+    gate = _read_stored(runs.after[-1])
+    comparison = replace(comparison, proofs=comparison.proofs or tuple(gate.proofs))
+    _write_page(comparison, runs, page, gate.remarks, gate.subject)
 
 
 def store(
     comparison: Comparison, runs: Runs, folder: Path, remarks: Sequence[str], subject: str
 ) -> Path:
-    """Write the page and the JSON of a gate into `folder`, and return the page."""
-    write(comparison, runs, folder / f"{FILE}.html", remarks, subject)
-    values = as_json(comparison) | {"remarks": remarks}
+    """Write the page and the JSON of a gate into its run `folder`, and return the page.
+
+    Both are read on other machines, so a path in `remarks` begins at the folder of all runs.
+    """
+    reports = folder.parent
+    remarks = [remark.replace(f"{reports}/", f"{reports.name}/") for remark in remarks]
+    _write_page(comparison, runs, folder / f"{FILE}.html", remarks, subject)
+    values = as_json(comparison) | {"remarks": remarks, "subject": subject}
     write_text(folder / f"{FILE}.json", json.dumps(values, indent=1, ensure_ascii=False) + "\n")
     return folder / f"{FILE}.html"
+
+
+def _write_page(
+    comparison: Comparison, runs: Runs, page: Path, remarks: Sequence[str], subject: str
+) -> None:
+    """Write the page of `comparison`, with a drawing of the repeated outages."""
+    folders = {"Before": runs.before, "After": runs.after}
+    sides = {side: [Run(run.resolve().name, run) for run in folders[side]] for side in folders}
+    repeated = [
+        measure for measure in comparison.measures if measure.is_outage and measure.pairs_s[1:]
+    ]
+    write_page(
+        "comparison",
+        page,
+        sheet=Sheet(comparison),
+        sides={side: sides[side] for side in sides if sides[side]},
+        twins=twins_of(sides["After"]),
+        subject=subject,
+        remarks=remarks,
+        rows=[*table_cells(comparison.rows, with_advice=False)],
+        observations=[*_remarks_on_outcomes(comparison), *_differing_outages(comparison)],
+        warnings=[*_warning_lines(comparison)],
+        tables=_detail_tables(comparison),
+        svg=draw_distributions(repeated) if repeated else "",
+    )
 
 
 def stored_rows(run: Path) -> list[Row]:
@@ -101,10 +127,13 @@ def stored_rows(run: Path) -> list[Row]:
     Raises:
         InputError: the file is damaged.
     """
+    return _read_stored(run).rows
+
+
+def _read_stored(run: Path) -> Stored:
+    """Return what a gate has stored in `run`. For any other run, that is empty."""
     try:
-        return TypeAdapter(list[Row]).validate_python(
-            read_values(run / f"{FILE}.json").get("rows", [])
-        )
+        return Stored.model_validate(read_values(run / f"{FILE}.json"))
     except ValidationError:
         raise InputError(f"{run / FILE}.json: damaged; delete it") from None
 
@@ -126,9 +155,19 @@ def conclusions(comparison: Comparison) -> Iterator[str]:
         is_worse_or_unknown = row.standing is not Standing.NOT_WORSE
         if row.test and is_worse_or_unknown and not row.name.startswith("test:"):
             yield f"{row.text} ({row.test})"
+    yield from _remarks_on_outcomes(comparison)
+    yield from _warning_lines(comparison)
+    yield from _differing_outages(comparison)
+
+
+def _remarks_on_outcomes(comparison: Comparison) -> Iterator[str]:
+    """Yield a line for each test that still fails, is fixed, or could not be compared."""
     for outcome in comparison.outcomes:
         yield from _remarks_on_outcome(outcome)
-    yield from _warning_lines(comparison)
+
+
+def _differing_outages(comparison: Comparison) -> Iterator[str]:
+    """Yield a line for each outage whose length differs between both sides."""
     for measure in comparison.measures:
         if not (measure.is_outage and measure.differs):
             continue
@@ -159,35 +198,6 @@ def _remarks_on_outcome(outcome: Outcome) -> Iterator[str]:
         yield f"{how} compared: {outcome.test}: {outcome.rates}; {way_out}"
     elif not outcome.comparable:
         yield f"not compared: {outcome.test}: one side has no valid run"
-
-
-def _story_tables(comparison: Comparison) -> dict[str, Rows]:
-    """Return the tables of fixes, steps, remaining findings and accepted risks, by title."""
-    fixed = (
-        (f"{proof.found} [{proof.rule}]", proof.fixed, _result_of_proof(proof))
-        for proof in comparison.proofs
-        if proof.fixed
-    )
-    still = (
-        (proof.rule, proof.found, proof.result) for proof in comparison.proofs if not proof.fixed
-    )
-    steps = ((row.text,) for row in comparison.rows if row.name == "steps")
-    accepted = (
-        (row.name, row.text, row.reason, row.accepted_by)
-        for row in comparison.rows
-        if row.accepted_by
-    )
-    return {
-        "Findings and their fixes": [("found", "fix", "what the tests show"), *fixed],
-        "The steps for the running cluster": [("on the twin",), *steps],
-        "Still found": [("rule", "found", "state"), *still],
-        "Accepted risks": [("name", "what", "reason", "accepted by"), *accepted],
-    }
-
-
-def _result_of_proof(proof: Proof) -> str:
-    """Return the result of a fix's test, with its name in words, which fit into a column."""
-    return f"{proof.result} (test: {proof.test.replace('_', ' ')})" if proof.test else proof.result
 
 
 def _detail_tables(comparison: Comparison) -> dict[str, Rows]:

@@ -9,10 +9,11 @@ from quorate.record.rules.catalogue import sentence
 from quorate.runs.rows import Row, Standing, row_name
 from quorate.site.check.check import BrokenRule
 from quorate.site.check.compare import Difference
+from quorate.site.rules.catalogue import RULES
 
 GONE = "the check no longer finds it"
-WITH_THE_CHANGE = "with the change"
-PRECAUTION = "No file shows that the nodes have this setting."
+WITH_THE_CHANGE = "No edit of its own: the change removes its cause"
+PRECAUTION = "The files do not show that the nodes are protected from this."
 
 
 class ProofState(StrEnum):
@@ -61,7 +62,7 @@ def story(difference: Difference, proofs: Iterable[Proof]) -> Iterator[Proof]:
     with_proof = set()
     for proof in proofs:
         with_proof.add(proof.rule)
-        yield replace(proof, found=old_findings.get(proof.rule, proof.found))
+        yield replace(proof, found=old_findings.get(proof.rule) or _precaution(proof.rule))
     for finding in difference.gone:
         if finding.rule.name not in with_proof:
             yield Proof(finding.rule.name, _finding_in_words(finding), WITH_THE_CHANGE, result=GONE)
@@ -72,10 +73,15 @@ def story(difference: Difference, proofs: Iterable[Proof]) -> Iterator[Proof]:
             yield Proof(finding.rule.name, words, result=result, state=ProofState.STILL_FOUND)
 
 
+def _precaution(rule: str) -> str:
+    """Return why the mistake of `rule` has a fix, although the check has not found it."""
+    return f"{RULES[rule].title} {PRECAUTION}" if rule in RULES else PRECAUTION
+
+
 def _finding_in_words(finding: BrokenRule) -> str:
     """Return the title of `finding` with its first place, and the number of the others."""
     first, *others = finding.remarks
-    words = f"{finding.rule.title} {first.text}"
+    words = f"{finding.rule.title} Details: {first.text}"
     return f"{words}, and {len(others)} more" if others else words
 
 

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from quorate.compare.answer import ANSWERS, how_to_accept, last_screen
+from quorate.compare.answer import answer_in_words, how_to_accept, last_screen
 from quorate.compare.comparison import Comparison
 from quorate.errors import Exit
 from quorate.gate.words import SO_FAR
@@ -32,9 +32,9 @@ class Answer:
 
     @property
     def last_line(self) -> str:
-        """The answer in one sentence."""
-        sentences = ANSWERS if self.is_final else SO_FAR
-        return sentences[answer(self.comparison.rows)]
+        """The answer in words."""
+        rows = self.comparison.rows
+        return answer_in_words(rows) if self.is_final else SO_FAR[answer(rows)]
 
     def last_screen(self) -> Iterator[str]:
         """Yield the lines for a terminal."""

@@ -23,7 +23,7 @@ from quorate.night.summary import (
 from quorate.report.page import write_page
 from quorate.runs.test_file import suite_of
 
-TROUBLED = "Not passed at least once"
+TROUBLED = "Did not pass in every night"
 
 
 class Trend(NamedTuple):

@@ -35,8 +35,10 @@ TITLES = {
     "when a daemon stands still": "when a daemon hangs",
     "the kernel ends it to free memory": "the oom killer kills it",
     "the processors of": "the cpus of",
+    "returns after a$": "returns after a fault",
+    "boots without its$": "boots without a mount or a network",
 }
-"""Plainer words for some shipped tests. Their names stay: scripts and stored runs have them."""
+"""Plainer words for some shipped tests, by pattern. Their names stay, for stored runs."""
 
 
 class Longest(NamedTuple):
@@ -158,8 +160,14 @@ def title_of(test: str) -> str:
         re.split(r"[.:]", function_and_variant(test)[0])[-1].removeprefix("test_").replace("_", " ")
     )
     for words, plainer in TITLES.items():
-        name = name.replace(words, plainer)
+        name = re.sub(words, plainer, name)
     return ACRONYMS.sub(lambda word: word[0].upper(), name.capitalize())
+
+
+def title_with_variant(test: str) -> str:
+    """Return the words of a test's name with its parameters, as `Guest moves [web]`."""
+    _, variant = function_and_variant(test)
+    return f"{title_of(test)} [{variant}]" if variant else title_of(test)
 
 
 def promise_of(about: test_file.About) -> str:

@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
+from functools import cached_property
 from math import isnan
 from pathlib import Path
 from statistics import fmean
@@ -16,8 +17,9 @@ from quorate.report.sheet import answer, punch_list
 from quorate.runs.counts import Counts
 from quorate.runs.night import night_of
 from quorate.runs.repeats import REPEAT
+from quorate.runs.request import is_of_gate
 from quorate.runs.results import WORST
-from quorate.runs.run_folder import FACTS, PLAN, interruption, read_values, unfinished
+from quorate.runs.run_folder import FACTS, PAGE, PLAN, interruption, read_values, unfinished
 from quorate.runs.store import differing
 from quorate.runs.test_file import Selection, folder_name, read_selection
 from quorate.text import counted
@@ -45,9 +47,15 @@ class Run:
         self.interruption = interruption(self.facts)
         self.cut_off = unfinished(self.facts)
         self.night = night.began if (night := night_of(folder)) else None
+        self.is_of_gate = is_of_gate(folder)
         self.plan = read_values(folder / PLAN)
         self.twin = twin if isinstance(twin := self.plan.pop("twin", {}), dict) else {}
         self.selection = read_selection(folder) or Selection()
+
+    @property
+    def page(self) -> Path | None:
+        """The report of the run. It has none before its end."""
+        return page if (page := self.folder / PAGE).exists() else None
 
     @property
     def tested(self) -> str:
@@ -60,7 +68,7 @@ class Run:
         name = corosync.get("cluster_name") if isinstance(corosync, dict) else None
         return f"the cluster {name} in the lab" if name else "a cluster that the run does not name"
 
-    @property
+    @cached_property
     def settings(self) -> list[tuple[str, ...]]:
         """A row for each setting that differs from the reference plan, with both values."""
         if not self.plan:
@@ -72,6 +80,16 @@ class Run:
         differences = differing(reference.model_dump(mode="json"), self.plan)
         rows = (row for row in differences if not irrelevant.search("\t".join(row)))
         return [tuple(re.sub(r'[]["]', "", cell) or "none" for cell in row) for row in rows]
+
+
+def twins_of(runs: Sequence[Run]) -> dict[str, dict[str, list[str]]]:
+    """Return, by cluster, what its twins in `runs` replace and lack. Each part stands once."""
+    twins: dict[str, dict[str, list[str]]] = {}
+    for twin in (run.twin for run in runs if run.twin.get("of")):
+        parts = twins.setdefault(twin["of"], {"replaces": [], "lacks": []})
+        for verb, key in (("replaces", "replaced"), ("lacks", "left_out")):
+            parts[verb] += [part for part in twin.get(key, ()) if part not in parts[verb]]
+    return twins
 
 
 class Overview:
@@ -94,8 +112,7 @@ class Overview:
         self.untested = [*self.counts.not_run, *self.counts.skipped, *self.counts.left_out]
         self.punch_list = punch_list(self.valid)
         self.tested = " and ".join(dict.fromkeys(run.tested for run in self.runs))
-        twins = {str(run.twin): run.twin for run in self.runs if run.twin.get("of")}
-        self.twins = list(twins.values())
+        self.twins = twins_of(self.runs)
         doubts = []
         if self.differing:
             doubts.append("replicas differ")
@@ -261,6 +278,15 @@ class Overview:
                 words,
                 Counter(states.get(number, "not tested") for states in states_by_test),
             )
+
+    @property
+    def runs_by_cluster(self) -> list[list[Run]]:
+        """The runs, grouped by the versions and the settings of the cluster that they tested."""
+        groups: dict[str, list[Run]] = {}
+        for run in self.runs:
+            key = str((run.tested, bool(run.plan), run.settings, self.versions(run)))
+            groups.setdefault(key, []).append(run)
+        return [*groups.values()]
 
     def versions(self, run: Run) -> dict[str, dict[str, str]]:
         """Return the version of each program of the stack in a run, by node."""

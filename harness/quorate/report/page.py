@@ -4,7 +4,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from quorate.report.drawing import draw_levels
-from quorate.report.entry import function_and_variant, promise_of
+from quorate.report.entry import function_and_variant, promise_of, title_with_variant
 from quorate.report.overview import Overview
 from quorate.report.rendering import write_html
 from quorate.report.sentences import sentence
@@ -19,6 +19,7 @@ FILTERS = (
     reasons,
     sentence,
     repeat_statistics,
+    title_with_variant,
 )
 
 

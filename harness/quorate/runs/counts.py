@@ -8,6 +8,7 @@ from typing import NamedTuple
 from quorate.judge.judgement import WORST, Verdict
 from quorate.record.rules.catalogue import sentence
 from quorate.runs.junit import NOT_RUN
+from quorate.runs.request import is_of_gate
 from quorate.runs.results import results, skipped, worst
 from quorate.runs.test_file import About, Selection, folder_name, read_selection
 from quorate.text import counted
@@ -56,7 +57,8 @@ class Counts:
         self.results = results(runs)
         self.verdicts = worst(self.results)
         self._counted = {*self.verdicts}
-        selections = [read_selection(run) or Selection() for run in runs.values()]
+        selection_of = {run: read_selection(run) or Selection() for run in runs.values()}
+        selections = selection_of.values()
         selected = {test.id: test for selection in selections for test in selection.selected}
         skips = skipped(runs.values()).items()
         self.skipped = self._count_once(
@@ -65,7 +67,9 @@ class Counts:
         ended = "the run ended before its result"
         self.not_run = self._count_once(Missing(test, ended) for test in selected.values())
         left_out = (
-            test for selection in selections for test in _left_out_tests(selection, missing)
+            Missing(test, _why_left_out(run, selection, missing))
+            for run, selection in selection_of.items()
+            for test in selection.left_out
         )
         self.left_out = self._count_once(left_out)
         """Those that no run has selected. They are no part of `total`."""
@@ -112,8 +116,10 @@ class Counts:
                 yield Unanswered(result.test, Verdict.INVALID, why)
 
 
-def _left_out_tests(selection: Selection, missing: Sequence[str]) -> Iterator[Missing]:
-    """Yield the tests that `selection` left out, each with the option or `missing` shard."""
+def _why_left_out(run: Path, selection: Selection, missing: Sequence[str]) -> str:
+    """Return what has left tests out of `run`: a gate, an option, or a `missing` shard."""
+    if is_of_gate(run):
+        return "the gate did not choose them for this run"
     shard = "" if missing else selection.shard
     options = {"-m": selection.mark, "-k": selection.keyword, "--shard": shard}
     given = " ".join(f'{option} "{value}"' for option, value in options.items() if value)
@@ -122,4 +128,4 @@ def _left_out_tests(selection: Selection, missing: Sequence[str]) -> Iterator[Mi
         reasons.append(f"in the missing {' or '.join(missing)}")
     if given or not reasons:
         reasons.append(f"left out by {given or 'an option'}")
-    return (Missing(test, ", or ".join(reasons)) for test in selection.left_out)
+    return ", or ".join(reasons)

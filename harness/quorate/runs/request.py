@@ -14,6 +14,11 @@ CHOSEN = "quorate.pytest_plugin.chosen"
 """The plugin that keeps the chosen tests."""
 
 
+def is_of_gate(run: Path) -> bool:
+    """Return whether a gate has started the run in the folder `run`."""
+    return (run / FILE).exists()
+
+
 @dataclass(frozen=True)
 class RunRequest:
     """The state that a command passes on. `pytest_plugin/request.py` reads it."""

@@ -95,7 +95,7 @@ def test_the_page_leads_with_the_statement(broken):
     judged, _, folder = broken["promotion"]
     write_verdict(folder, judged)
     write_report({"run": folder.parent}, folder / "page.html")
-    first = html.parse(folder / "page.html").xpath("string(//header/ol)")
+    first = html.parse(folder / "page.html").xpath("string(//header//ol)")
     assert all(words in first for words in WORDS["promotion"])
 
 

@@ -22,6 +22,7 @@ from quorate.report.lanes import lanes
 from quorate.report.overview import FAMILIES
 from quorate.report.page import write_report
 from quorate.runs import test_file as files
+from quorate.runs.request import RunRequest
 from quorate.runs.results import by_name
 from quorate.runs.store import write_verdict
 
@@ -74,7 +75,7 @@ def test_a_passed_run_has_its_figures_its_timeline_and_its_digest(tmp_path):
     assert "web detection web fencing web promotion" in text(page, "//figure/svg/text")
     assert text(page, "//tr[th='Measured']/th") == "What Measured Limit Result"
     before = sum(one.acknowledged for one in passed().at_stake.values())
-    assert f"{before} of them came before a fault" in text(page)
+    assert f"{before} of them were written before a fault" in text(page)
     assert hashlib.sha256(record).hexdigest() in text(page, "//article")
 
 
@@ -123,7 +124,10 @@ def test_the_summary_counts_a_flood_of_one_rule_and_hides_no_other_rule(tmp_path
         ({"losses": {"web.file": "lost 1 (3)"}}, "writes were lost or altered in 1 test"),
         ({"losses": {}}, "Not measured. In 1 test, a store could not be checked"),
         ({"limits": ()}, "no limit stated"),
-        ({"untested": (Finding(rule="untested.end"),)}, "The return to normal after 1 test"),
+        (
+            {"untested": (Finding(rule="untested.end"),)},
+            "Whether the cluster returns to normal, in 1 test",
+        ),
         (tolerated(NOWHERE), "passed 0 of 1 test; 1 met a limit of the stack"),
     ],
 )
@@ -178,6 +182,16 @@ def test_what_was_left_out_or_skipped_has_its_reason(tmp_path):
     assert "0 invalid, 1 skipped. Not selected: 1 other test" in text(page)
     found = text(page, "//main/details")
     assert found == '1 test: left out by -m "quick" Other fault 1 test: skipped: one disk RAID'
+
+
+def test_a_run_of_a_gate_names_no_option_for_what_the_gate_did_not_choose(tmp_path):
+    store(tmp_path)
+    files.write_selection(tmp_path, files.Selection(mark="not slow", left_out=(OTHER,)))
+    RunRequest(chosen=[CUT.id]).written_into(tmp_path)
+    page = page_of(tmp_path)
+    assert "is on the gate's page" in text(page)
+    found = text(page, "//main/details/summary")
+    assert found == "1 test: the gate did not choose them for this run"
 
 
 def test_the_cluster_is_named_with_what_differs_from_the_reference(tmp_path):
@@ -235,7 +249,8 @@ def test_a_comparison_begins_with_its_conclusion_and_names_the_change(quorate, t
     (after / "run.json").write_text('{"changes": "a shorter token"}')
     quorate("compare", before, after, "--page", tmp_path / "page.html")
     found = text(html.parse(tmp_path / "page.html"))
-    assert "The change breaks 1 of 1 test Before before0 After after0 (a shorter token)" in found
+    assert "The change fails the gate. It breaks 1 of 1 test." in found
+    assert "Runs before before0 Runs after after0 (a shorter token)" in found
     assert f"newly broken: {MARKUP}" in found
 
 
@@ -268,6 +283,21 @@ def test_first_screen_says_that_it_was_a_twin(tmp_path):
     assert all("a twin of office" in text(page, f"//{part}") for part in ("header", "div[@id]"))
     assert "2 parts that the twin replaces or lacks" in text(page)
     assert text(page, "//*[@id='cluster']/following-sibling::ul") == f"{MARKUP} Alerts: pager"
+
+
+def test_a_joined_report_has_each_part_of_its_twins_once(tmp_path):
+    for name in ("old", "new"):
+        store(tmp_path / name)
+        twin = {"of": "office", "folder": name, "replaced": ["Disks"], "left_out": ["Alerts", name]}
+        (tmp_path / name / "plan.json").write_text(json.dumps({"twin": twin}))
+    page = page_of(tmp_path / "old", tmp_path / "new")
+    assert text(page).count("that the twin replaces or lacks") == 1
+    assert page.xpath("//*[@id='cluster']/following-sibling::ul/li/text()") == [
+        "Disks",
+        "Alerts",
+        "old",
+        "new",
+    ]
 
 
 @pytest.mark.parametrize(("name", "is_above"), [("web", False), ("accounting-database", True)])
