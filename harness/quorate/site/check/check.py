@@ -24,6 +24,7 @@ from quorate.site.forecast.simulation import State, present
 from quorate.site.read.cib import RENAMED
 from quorate.site.read.files import AUTOMATION, FOREIGN, Files, find
 from quorate.site.read.source import CONFIGURATIONS, PACEMAKER, Place
+from quorate.site.read.two_clusters import refuse_two_clusters
 from quorate.site.read.walk import ARCHIVE
 from quorate.site.rules.catalogue import RULES, SEVERITIES, rules_for
 from quorate.site.rules.hit import Hit
@@ -117,7 +118,7 @@ class Checked:
         for finding in self.of("error"):
             if finding.rule.is_unread:
                 for spot in finding.remarks:
-                    names_its_file = spot.text in self.site.files.damaged
+                    names_its_file = spot.harm.state in self.site.files.damaged
                     lines.append(spot.text if names_its_file else f"{spot.place}: {spot.text}")
         return lines
 
@@ -149,7 +150,8 @@ def clusters(paths: Sequence[Path]) -> list[Files]:
     """Return the files of each cluster: one, unless several folders or archives have a CIB.
 
     Raises:
-        InputError: a path cannot be read, none has a configuration, or a risk has a mistake.
+        InputError: a path cannot be read, none has a configuration, a risk has a mistake, or the
+            files of two clusters lie together.
     """
     files_by_path = {
         path: _read_stdin() if path == STDIN else find(path) for path in dict.fromkeys(paths)
@@ -166,6 +168,7 @@ def clusters(paths: Sequence[Path]) -> list[Files]:
     if not any(files.of(*CONFIGURATIONS) or _is_status(files) for files in together):
         raise InputError(_why_unusable(rest))
     for files in together:
+        refuse_two_clusters(files)
         if AUTOMATION in files.skipped and not files.of(*PACEMAKER):
             files.damaged += [f"{name}: {AUTOMATION}" for name in files.skipped.pop(AUTOMATION)]
     return together
