@@ -6,7 +6,7 @@ from dataclasses import replace
 from quorate.existing.faults import Allowable, CutLink, Fence
 from quorate.existing.target import ExistingCluster
 from quorate.programs.safe import Harm
-from quorate.site.check.check import BrokenRule, Checked
+from quorate.site.check.check import BrokenRule, Checked, Spot
 from quorate.site.fencing import levels as fencing
 from quorate.site.rules.fencing import fence_device_missing
 from quorate.site.rules.memory import memory_short
@@ -31,12 +31,20 @@ def errors(checked: Checked) -> Iterator[str]:
     yield from (f"the files are checked only in part: {line}" for line in checked.failed)
     # The question before a fault asks the nodes for each path, but not for a storage pool.
     parts = vm_parts.at_risk(checked.site, "unknown", "data")
-    unasked = {f"{part.guest.id}: {part.label}" for part in parts if not part.need.probe}
+    unasked = {
+        (part.guest.id, part.shown_name or part.need.noun) for part in parts if not part.need.probe
+    }
     for broken in checked.of("warning"):
         if broken.rule.name != vm_part_unknown.name:
             continue
-        if spots := tuple(spot for spot in broken.remarks if spot.text in unasked):
+        spots = tuple(spot for spot in broken.remarks if _vm_and_part(spot) in unasked)
+        if spots:
             yield _format_finding(replace(broken, remarks=spots))
+
+
+def _vm_and_part(spot: Spot) -> tuple[str, str]:
+    """Return the resource of the VM that `spot` is about, and the name of its disk or device."""
+    return spot.harm.subject.partition(",")[0], spot.harm.part
 
 
 def is_accepted(harm: Harm, checked: Callable[[], Checked]) -> bool:

@@ -2,12 +2,13 @@
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from quorate.errors import InputError
 from quorate.site import tools
+from quorate.site.check.accepted import Harm
 from quorate.site.check.check import STDIN, BrokenRule, Checked, Spot, check, check_site, clusters
 from quorate.site.coverage.not_in_files import NO_STATE
 from quorate.site.fixes.unmasking import unmasked
@@ -52,6 +53,17 @@ class Worse:
             or _dangers_of(after) - _dangers_of(before)
             or _lack_mib(after) > _lack_mib(before)
         )
+
+    @property
+    def harms(self) -> list[str]:
+        """What gets worse, as keys that tell this forecast from another one for its event."""
+        before, after = self.before, self.after
+        needs_mib = _grown(before, after) | _lack_by_node(after)
+        return [
+            *(f"{fate.resource} {fate.what}" for fate in after.fates),
+            *_dangers_of(after) - _dangers_of(before),
+            *(f"{node} {mib}" for node, mib in needs_mib.items()),
+        ]
 
 
 @dataclass
@@ -199,15 +211,14 @@ def _split(ours: Checked, theirs: Checked) -> tuple[list[BrokenRule], list[Broke
 
     Lines may have moved.
     """
-    our_key, their_key = _keys(ours), _keys(theirs)
     unmatched = Counter(
-        their_key(finding, spot) for finding in theirs.findings for spot in finding.remarks
+        _key(finding, spot) for finding in theirs.findings for spot in finding.remarks
     )
     only_ours, of_both = [], []
     for finding in ours.findings:
         new_spots, shared_spots = [], []
         for spot in finding.remarks:
-            key = our_key(finding, spot)
+            key = _key(finding, spot)
             unmatched[key] -= 1
             if unmatched[key] < 0 or finding.rule.is_unread:
                 new_spots.append(spot)
@@ -220,14 +231,9 @@ def _split(ours: Checked, theirs: Checked) -> tuple[list[BrokenRule], list[Broke
     return only_ours, of_both
 
 
-def _keys(checked: Checked) -> Callable[[BrokenRule, Spot], tuple[str, str]]:
-    """Return a function that gives a finding a key without file names and line numbers.
-
-    So the key is the same in both versions of the files.
-    """
-    names = sorted({source.name for source in checked.site.files.sources}, reverse=True)
-    file = re.compile(rf"(?<!\S)(?:{'|'.join(map(re.escape, names))})(?::\d+)?(?!\w)")
-    return lambda finding, remark: (finding.rule.name, file.sub("FILE", remark.text))
+def _key(finding: BrokenRule, spot: Spot) -> tuple[str, str, Harm]:
+    """Return what makes `spot` of `finding` the same in both versions of the files."""
+    return finding.rule.name, finding.rule.severity, spot.harm
 
 
 def _actions_of_change(new: Site, old: Site) -> list[transition.Action] | None:

@@ -5,10 +5,9 @@ from collections.abc import Iterator
 from typing import Literal
 
 from quorate.site.once import once
-from quorate.site.read.draft import MissingId
+from quorate.site.read.draft import MissingId, OnlyKnownByRun
 from quorate.site.read.files import STATUS
 from quorate.site.read.gaps import HIDDEN
-from quorate.site.read.script import GUESSED, NOT_GIVEN
 from quorate.site.read.source import Place, Remark, Source
 from quorate.site.site import Site
 from quorate.text import named
@@ -64,7 +63,7 @@ def is_excused(site: Site, unread: Remark) -> bool:
     That is so in pasted text, in a part of a configuration, and if only a run tells a value.
     """
     is_in_part = site.read.is_part and isinstance(unread, MissingId)
-    needs_run = GUESSED in unread.text or NOT_GIVEN in unread.text
+    needs_run = isinstance(unread, OnlyKnownByRun)
     return unread.place.file in _posts_by_file(site) or is_in_part or needs_run
 
 

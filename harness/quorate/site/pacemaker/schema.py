@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from quorate.site.read import cib_schema, xml
-from quorate.site.read.source import Place, Unreadable
+from quorate.site.read.source import Place, Unreadable, remark_on
 from quorate.site.site import Site
 
 BOOLEAN = "true|false|1|0"
@@ -44,7 +44,7 @@ def wrong_values(site: Site) -> Iterator[tuple[Place, str]]:
     for resource in site.resources:
         if resource.standard == "ocf" and resource.agent.count(":") < 2:
             text = f"the agent of {resource.id} must have a provider, as in ocf:heartbeat:Dummy"
-            yield resource.place, text
+            yield remark_on([resource.id], resource.place, text)
 
 
 def _pattern_and_description(allowed: str | tuple[str, str]) -> tuple[str, str]:
@@ -75,5 +75,6 @@ def _repeated_ids(site: Site) -> Iterator[tuple[Place, str]]:
         for element in site.cib.find(f"{section}/*"):
             name, place = element.get("id"), site.cib.at(element)
             if name in seen and place.file not in xml_files:
-                yield place, f"an earlier statement has the id {name}; give it its own"
+                text = f"an earlier statement has the id {name}; give it its own"
+                yield remark_on([name or ""], place, text)
             seen.add(name)

@@ -9,7 +9,7 @@ from lxml import etree
 from quorate.site.names import nearest, quotable
 from quorate.site.read.cib import CONTAINERS, REFERENCES
 from quorate.site.read.membership import Membership
-from quorate.site.read.source import Place, Remark
+from quorate.site.read.source import Place, Remark, RemarkOnNames, remark_on
 from quorate.site.read.xml import FROM_FILE, Element
 
 EMPTY = "<cib><configuration><crm_config/><nodes/><resources/><constraints/></configuration></cib>"
@@ -28,27 +28,40 @@ Pairs = Mapping[str, str]
 class NotUnderstood(Exception):
     """A line makes no sense. The message, if there is one, quotes no value."""
 
+    def __init__(self, message: str = "", *names: str) -> None:
+        """`names` are the ids and nodes that the `message` is about."""
+        super().__init__(message)
+        self.names = names
+
+
+class NeedsRun(NotUnderstood):
+    """A line of a script may be right, but only a run tells what it does."""
+
 
 class Repeated(NotUnderstood):
     """A command creates what exists already. Its program refuses it, and changes nothing."""
 
     def __init__(self, name: str, message: str) -> None:
-        super().__init__(message)
+        super().__init__(message, name)
         self.name = name
 
 
 class NotCreated(NotUnderstood):
     """A command needs an id that no file creates. `meant` is a known id that is nearly it."""
 
-    def __init__(self, message: str, meant: str) -> None:
-        super().__init__(message)
+    def __init__(self, message: str, name: str, meant: str) -> None:
+        super().__init__(message, name, meant)
         self.meant = meant
 
 
-class MissingId(Remark):
+class MissingId(RemarkOnNames):
     """The remark on a command that has raised `NotCreated`."""
 
     meant: str = ""
+
+
+class OnlyKnownByRun(Remark):
+    """The remark on a command that has raised `NeedsRun`."""
 
 
 class Refusal(NamedTuple):
@@ -108,10 +121,13 @@ class Draft:
             self.refusals.append(Refusal(place, f"{label} {error}", error.name))
         except NotCreated as error:
             remark = MissingId(place, f"{label} {error}")
-            remark.meant = error.meant
+            remark.names, remark.meant = error.names, error.meant
             self.problems.append(remark)
+        except NeedsRun as error:
+            self.problems.append(OnlyKnownByRun(place, f"{label} {error}"))
         except NotUnderstood as error:
-            self.problems.append(Remark(place, f"{label} {str(error) or 'is not understood'}"))
+            text = f"{label} {str(error) or 'is not understood'}"
+            self.problems.append(remark_on(error.names, place, text))
         except ValueError:  # too few words or too many, or a character that XML cannot hold
             self.problems.append(Remark(place, f"{label} is not understood"))
 
@@ -161,9 +177,9 @@ class Draft:
             )
             hint = f"did you mean {quotable(near)}? If not, " if near else ""
             way_out = f"{hint}add the output of `cibadmin -Q`"
-            raise NotCreated(f"needs {what}, which no file creates; {way_out}", near or "")
+            raise NotCreated(f"needs {what}, which no file creates; {way_out}", name, near)
         if self.by_id[name].tag not in tags:
-            raise NotUnderstood(f"does not apply to the {self.by_id[name].tag} {name}")
+            raise NotUnderstood(f"does not apply to the {self.by_id[name].tag} {name}", name)
         return self.by_id[name]
 
     def node(self, name: str) -> Element:

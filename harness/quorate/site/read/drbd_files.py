@@ -140,7 +140,8 @@ def _translate_complaint(entry: Directive, complaint: str) -> tuple[bool, Remark
     """Return whether the syntax was accepted, and drbdadm's `complaint` on `entry` in our words."""
     matches = ((re.search(theirs, complaint), ours) for theirs, ours in (SYNTAX | MEANING).items())
     text = next(match.expand(ours) for match, ours in matches if match)
-    return text not in SYNTAX.values(), Remark(entry.place, text)
+    has_good_syntax = not any(re.search(theirs, complaint) for theirs in SYNTAX)
+    return has_good_syntax, Remark(entry.place, text)
 
 
 def _is_complete(resource: Directive, names: set[str]) -> bool:

@@ -125,7 +125,7 @@ def release(draft: Draft, name: str, members: Sequence[str] = ()) -> None:
     parent = draft.find(name, CONTAINERS)
     freed = [*map(draft.find, members)] or [*parent.iterchildren(*RESOURCES)]
     if any(resource.getparent() is not parent for resource in freed):
-        raise NotUnderstood(f"names a resource that is not in {name}")
+        raise NotUnderstood(f"names a resource that is not in {name}", name)
     draft.section("resources").extend(freed)
     _delete_if_empty(draft, parent)
 

@@ -6,7 +6,7 @@ from functools import partial
 from itertools import zip_longest
 
 from quorate.site.read import crm_text, other_programs, paste, shell
-from quorate.site.read.draft import Draft, NotUnderstood, Repeated, Step
+from quorate.site.read.draft import Draft, NeedsRun, NotUnderstood, Repeated, Step
 from quorate.site.read.pacemaker_tools import calls as tool_calls, options
 from quorate.site.read.pcs import commands
 from quorate.site.read.pcs.arguments import Arguments
@@ -33,8 +33,7 @@ BEFORE_0_11 = re.compile(r"\bresource master | --master\b|cluster setup .*--name
 COLLECT = "`quorate collect` fetches what the cluster has"
 UNFILLED = f"the file that it writes has values that only a run gives, and was not read; {COLLECT}"
 GUESSED = "depends on a condition"
-NOT_GIVEN = "has a value that the file does not give"
-UNSET = f"{NOT_GIVEN}; write it out, or {COLLECT}"
+UNSET = f"has a value that the file does not give; write it out, or {COLLECT}"
 
 
 class Script:
@@ -83,11 +82,14 @@ class Script:
             if not (is_other_way or self._is_repeated(call)):
                 readers[program](place, call)
         elif before and command.after == ";" and re.match(r"[\w.-]+:\S", command.words[0]):
-            self._refuse(place, "the command", "ends at a `;` in a value; put the value in quotes")
+            why = "ends at a `;` in a value; put the value in quotes"
+            self._refuse(place, "the command", NotUnderstood(why))
         elif REST.match(program) or "=" in command.words[0]:
-            self._refuse(place, "this line", "is no command; end the line before it with `\\`")
+            why = "is no command; end the line before it with `\\`"
+            self._refuse(place, "this line", NotUnderstood(why))
         elif other_programs.changes_cluster([program, *command.words[1:]]):
-            self._refuse(place, "this command", "is not read; use the output of `cibadmin -Q`")
+            why = "is not read; use the output of `cibadmin -Q`"
+            self._refuse(place, "this command", NotUnderstood(why))
         elif program not in QUIET:
             self._read_other_program(place, command)
 
@@ -177,7 +179,7 @@ class Script:
                 self._require_known(parsed)
                 self._pushes.add(Step(place, f"`{name}`", tool_calls.change_of(name, parsed)))
         except NotUnderstood as error:
-            self._refuse(place, f"`{name}`", str(error))
+            self._refuse(place, f"`{name}`", error)
 
     def _require_known(self, parsed: options.Options) -> None:
         """Raise NotUnderstood if a value in `parsed` is unknown, or a CIB file may be meant."""
@@ -186,7 +188,7 @@ class Script:
             parameter + text if key == "parameter-value" else text for key, text in parsed.items()
         )
         if unknown := [*filter(_is_unknown, texts)]:
-            raise NotUnderstood(_why_unknown(unknown))
+            raise _why_unknown(unknown)
         if self._has_copy:
             raise NotUnderstood("may change only a copy of the CIB; check that copy instead")
 
@@ -199,11 +201,12 @@ class Script:
         """
         self._last_change = call.command
         if call.branch and self._taken.setdefault(*call.branch) != call.branch[1]:
-            self._refuse(place, label, f"{GUESSED}, and only the first branch was read; {COLLECT}")
+            why = f"{GUESSED}, and only the first branch was read; {COLLECT}"
+            self._refuse(place, label, NeedsRun(why))
             return False
         return True
 
-    def _refuse(self, place: Place, label: str, why: str) -> None:
+    def _refuse(self, place: Place, label: str, why: NotUnderstood) -> None:
         """Add a step that reports the command `label` at `place` as not understood, for `why`."""
         self._pushes.add(Step(place, label, partial(_raise_not_understood, why)), in_cib=False)
 
@@ -213,9 +216,11 @@ def _is_unknown(word: str) -> bool:
     return OPEN_QUOTE in word or (UNKNOWN in word and not MAY_BE_UNKNOWN.match(word))
 
 
-def _why_unknown(words: list[str]) -> str:
-    """Return the message for `words` with an open quote or an unknown value."""
-    return "has an open quote; close it" if OPEN_QUOTE in "".join(words) else UNSET
+def _why_unknown(words: list[str]) -> NotUnderstood:
+    """Return the error for `words` with an open quote or an unknown value."""
+    if OPEN_QUOTE in "".join(words):
+        return NotUnderstood("has an open quote; close it")
+    return NeedsRun(UNSET)
 
 
 def _apply_conditional(change: commands.Change, draft: Draft, arguments: Arguments) -> None:
@@ -226,12 +231,12 @@ def _apply_conditional(change: commands.Change, draft: Draft, arguments: Argumen
     try:
         change(draft, arguments)
     except Repeated:
-        raise NotUnderstood(f"{GUESSED}, and an earlier one was read; {COLLECT}") from None
+        raise NeedsRun(f"{GUESSED}, and an earlier one was read; {COLLECT}") from None
 
 
-def _raise_not_understood(why: str, _: Draft) -> None:
-    """Raise NotUnderstood with `why`. This is the step of a refused command."""
-    raise NotUnderstood(why)
+def _raise_not_understood(why: NotUnderstood, _: Draft) -> None:
+    """Raise the error `why`. This is the step of a refused command."""
+    raise why
 
 
 def _quote_for_crmsh(word: str) -> str:

@@ -3,7 +3,7 @@
 import codecs
 import re
 import unicodedata
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Literal, NamedTuple
 
@@ -45,6 +45,22 @@ class Remark(NamedTuple):
 
     place: Place
     text: str
+
+
+class RemarkOnNames(Remark):
+    """A remark that is about some resources or nodes."""
+
+    names: tuple[str, ...] = ()
+    """Their names, the main one first."""
+    state: str = ""
+    """What is wrong with them, as a key."""
+
+
+def remark_on(names: Iterable[str], place: Place, text: str, state: str = "") -> RemarkOnNames:
+    """Return the remark `text` at `place`, which is about the resources or nodes in `names`."""
+    remark = RemarkOnNames(place, text)
+    remark.names, remark.state = tuple(names), state
+    return remark
 
 
 class Unreadable(Exception):

@@ -4,47 +4,70 @@ import html
 import re
 from collections.abc import Iterator, Mapping
 from itertools import takewhile
+from typing import NamedTuple
 
-from quorate.site.read.source import Place, Remark, Source
+from quorate.site.read.source import Place, Remark, Source, remark_on
 from quorate.site.secrets import masked_log
 
 NAME = r"([\w.-]{1,80})"
 RESOURCE = rf"{NAME}(?::\d+)?\s+\(\S+\):?\s"
+
+
+class Trouble(NamedTuple):
+    """What a line of a status shows."""
+
+    state: str
+    """An accepted risk names this word with the line's names, so it must not change."""
+    template: str
+
+
 TROUBLE = {
-    rf"Node {NAME}(?: \(\S+\))?: (UNCLEAN|OFFLINE|pending|standby|maintenance)": "{} is {}",
-    r"OFFLINE: \[ ([\w. -]+) \]": "offline: {}",
-    rf"{RESOURCE}.*\b(FAILED)": "{} has {}",
-    rf"(?!\S+:\d){RESOURCE}\s*Stopped$": "{} is stopped",
-    rf"{RESOURCE}.*[( ](unmanaged|blocked)[,)]": "{} is {}",
-    rf"{NAME}: migration-threshold=\d+ fail-count=(1000000|INFINITY)": "{} has the fail count {}",
-    rf"{NAME}\s+prevents {NAME} from running .*on {NAME}": "{} keeps {} from {}",
-    rf"(?:reboot|turning off|off) of {NAME} failed(?!.*later attempt)": "{} could not be fenced",
-    rf"unfencing of {NAME} failed(?!.*later attempt)": "{} could not be unfenced",
-    r"Current DC.*WITHOUT quorum|Quorate:\s+No|<current_dc .*with_quorum=.false": "no quorum",
-    r"Current DC: NONE": "no node is the DC",
-    r"Resource management is DISABLED": "the cluster is in maintenance",
-    r"(corosync|pacemaker): (inactive|failed)/": "{} is {}",
-    rf'<node name="{NAME}".* (online="false"|unclean="true")': "{} has {}",
+    rf"Node {NAME}(?: \(\S+\))?: (UNCLEAN|OFFLINE|pending|standby|maintenance)": Trouble(
+        "node", "{} is {}"
+    ),
+    r"OFFLINE: \[ ([\w. -]+) \]": Trouble("offline", "offline: {}"),
+    rf"{RESOURCE}.*\b(FAILED)": Trouble("resource", "{} has {}"),
+    rf"(?!\S+:\d){RESOURCE}\s*Stopped$": Trouble("stopped", "{} is stopped"),
+    rf"{RESOURCE}.*[( ](unmanaged|blocked)[,)]": Trouble("resource", "{} is {}"),
+    rf"{NAME}: migration-threshold=\d+ fail-count=(1000000|INFINITY)": Trouble(
+        "fail-count", "{} has the fail count {}"
+    ),
+    rf"{NAME}\s+prevents {NAME} from running .*on {NAME}": Trouble("ban", "{} keeps {} from {}"),
+    rf"(?:reboot|turning off|off) of {NAME} failed(?!.*later attempt)": Trouble(
+        "not-fenced", "{} could not be fenced"
+    ),
+    rf"unfencing of {NAME} failed(?!.*later attempt)": Trouble(
+        "not-unfenced", "{} could not be unfenced"
+    ),
+    r"Current DC.*WITHOUT quorum|Quorate:\s+No|<current_dc .*with_quorum=.false": Trouble(
+        "no-quorum", "no quorum"
+    ),
+    r"Current DC: NONE": Trouble("no-dc", "no node is the DC"),
+    r"Resource management is DISABLED": Trouble("maintenance", "the cluster is in maintenance"),
+    r"(corosync|pacemaker): (inactive|failed)/": Trouble("daemon", "{} is {}"),
+    rf'<node name="{NAME}".* (online="false"|unclean="true")': Trouble("node", "{} has {}"),
 }
 """Only names are quoted from these lines."""
 LINK_TROUBLE = {
-    r"status\s+= Marking ringid (\d).*FAULTY": "ring {} is faulty",
-    r"nodeid:? +(\d+):\s+(?:disconnected|link enabled:1\s+link connected:0)": (
-        "a link to node {} is down"
+    r"status\s+= Marking ringid (\d).*FAULTY": Trouble("faulty-ring", "ring {} is faulty"),
+    r"nodeid:? +(\d+):\s+(?:disconnected|link enabled:1\s+link connected:0)": Trouble(
+        "link-down", "a link to node {} is down"
     ),
 }
 """What no CIB shows."""
 WARNINGS = {
-    r"(?i:(?:WARNING: )?corosync and pacemaker node names do not match)": (
-        "Corosync and Pacemaker have different names for the nodes"
+    r"(?i:(?:WARNING: )?corosync and pacemaker node names do not match)": Trouble(
+        "other-names", "Corosync and Pacemaker have different names for the nodes"
     ),
-    r"Following resources have been moved": "a move has left its constraint behind",
+    r"Following resources have been moved": Trouble(
+        "moved", "a move has left its constraint behind"
+    ),
 }
 """pcs prints these above the summary."""
 NO_DEVICE = {
     r"(?i:(?:WARNING: )?no stonith devices and stonith-enabled)"
-    r"|.{0,99}Resource start-up disabled since no STONITH": (
-        "the status says that there is no fence device, and that fencing is on"
+    r"|.{0,99}Resource start-up disabled since no STONITH": Trouble(
+        "no-device", "the status says that there is no fence device, and that fencing is on"
     )
 }
 FAILED = re.compile(
@@ -109,13 +132,16 @@ def _last_two_summaries(source: Source) -> list[int]:
     return [0, 0, *(number for number, line in lines if line.startswith("Current DC:"))][-2:]
 
 
-def _matching_remarks(source: Source, patterns: Mapping[str, str]) -> Iterator[Remark]:
-    """Yield a remark for each line that matches a key of `patterns`. The value is its template."""
+def _matching_remarks(source: Source, patterns: Mapping[str, Trouble]) -> Iterator[Remark]:
+    """Yield a remark for each line that matches a key of `patterns`."""
     lines = _lines_without_bullets(source)
-    for pattern, text in patterns.items():
+    for pattern, trouble in patterns.items():
         for number, match in enumerate(map(re.compile(pattern).match, lines), start=1):
             if match:
-                yield Remark(Place(source.name, number), text.format(*match.groups()))
+                names = " ".join(match.groups()).split()
+                text = trouble.template.format(*match.groups())
+                state = " ".join([trouble.state, *names])
+                yield remark_on(names, Place(source.name, number), text, state)
 
 
 def _failed_actions(source: Source) -> Iterator[Remark]:
@@ -128,7 +154,8 @@ def _failed_actions(source: Source) -> Iterator[Remark]:
                 _join_wrapped_rest(line[failure.end() :], lines[index + 1 : index + 5])
             )
             text = f"{resource}: its {action} has failed on {node}{reason}"
-            yield Remark(Place(source.name, index + 1), text)
+            state = f"failed {resource} {action} {node}{reason}"
+            yield remark_on([resource, node], Place(source.name, index + 1), text, state)
 
 
 def _join_wrapped_rest(text: str, following: list[str]) -> str:
@@ -160,5 +187,6 @@ def _clones_without_promotion(source: Source) -> Iterator[Remark]:
             members = " ".join(takewhile(MEMBER.match, lines[index + 1 : index + 33]))
             runs, leads = (re.search(rf"\b({role})s?\b", members) for role in ROLES)
             if runs and not leads:
-                text = f"{clone[1] or clone[2]} is promoted on no node"
-                yield Remark(Place(source.name, index + 1), text)
+                name, place = clone[1] or clone[2], Place(source.name, index + 1)
+                text = f"{name} is promoted on no node"
+                yield remark_on([name], place, text, f"not-promoted {name}")

@@ -1,33 +1,40 @@
 """Hits for what a reader has to say about a line: a user's own words, or a program's output."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from pathlib import PurePosixPath
 
 from quorate.site.once import once
 from quorate.site.read.draft import MissingId
-from quorate.site.read.source import Place
+from quorate.site.read.source import Place, RemarkOnNames
 from quorate.site.rules.hit import Hit, Hits, Subject
 from quorate.site.site import Site
 
 
 def hits_of_remarks(site: Site, remarks: Iterable[tuple[Place, str]]) -> Hits:
-    """Yield a hit for each of `remarks`, with the remark's text as the hit's text and state.
+    """Yield a hit for each of `remarks`, with the names that the remark is about as its subject.
 
-    So another remark on the same file is another state.
+    A remark without a state has its whole text as that, so that no two on one file are alike.
     """
     for remark in remarks:
         place, text = remark
         meant = remark.meant if isinstance(remark, MissingId) else ""
-        subject = subject_in(site, text)._replace(part=PurePosixPath(place.file).name)
-        yield Hit(place, text, subject, state=text, meant=meant)
+        names, state = (
+            (remark.names, remark.state) if isinstance(remark, RemarkOnNames) else ((), "")
+        )
+        subject = _subject_among(site, names)._replace(part=PurePosixPath(place.file).name)
+        yield Hit(place, text, subject, state=state or text, meant=meant)
 
 
 def subject_in(site: Site, quotation: str) -> Subject:
     """Return the first resource and the first node in `quotation`, which is of a user's files."""
-    words = [word.rstrip(".") for word in re.findall(r"[\w.-]+", quotation)]
-    nodes = (word for word in words if word in site.nodes)
-    resources = (word for word in words if word in resource_names(site) and word not in site.nodes)
+    return _subject_among(site, [word.rstrip(".") for word in re.findall(r"[\w.-]+", quotation)])
+
+
+def _subject_among(site: Site, names: Sequence[str]) -> Subject:
+    """Return the first resource and the first node of `site` among `names`."""
+    nodes = (name for name in names if name in site.nodes)
+    resources = (name for name in names if name in resource_names(site) and name not in site.nodes)
     return Subject(next(resources, ""), next(nodes, ""))
 
 

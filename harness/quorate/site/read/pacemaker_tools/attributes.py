@@ -48,7 +48,8 @@ def named_node(draft: Draft, options: Options) -> Element:
     if name.lower() in nodes_by_name:
         return nodes_by_name[name.lower()]
     if "nodes" in draft.shown and name not in draft.by_id:  # a remote node is a resource
-        raise NotUnderstood(f"names the node {quotable(name)}, which the cluster does not have")
+        why = f"names the node {quotable(name)}, which the cluster does not have"
+        raise NotUnderstood(why, name)
     return draft.node(name)
 
 

@@ -172,7 +172,7 @@ def _wrap_in_clone(draft: Draft, kind: str, name: str, words: Sequence[str]) -> 
     if (
         clone_id in draft.by_id
     ):  # `resource create` has added its primitive by now, and pcs would not
-        raise NotUnderstood(f"gives a clone the id of something else, {clone_id}")
+        raise NotUnderstood(f"gives a clone the id of something else, {clone_id}", clone_id)
     for group in [*inner.iterancestors("group")]:
         edits.release(draft, group.get("id", ""), [name])
     outer = _add_resource(draft, tag, clone_id, {})
