@@ -11,7 +11,7 @@ from quorate.compare.outcome import Outcome
 from quorate.compare.story import Proof
 from quorate.errors import Exit, one_line
 from quorate.judge.judgement import Verdict
-from quorate.risks.risk import Risk, why_not_accepted
+from quorate.risks.risk import Risk, accepting, why_not_accepted
 from quorate.runs.rows import BY_OPTION, Row, Standing, answer
 from quorate.site.check.unused_risks import misspelt_risks, unused_in_rows
 from quorate.site.rules.spelling import nearly, question
@@ -133,7 +133,7 @@ def _typo_rows(rows: Iterable[Row]) -> list[Row]:
 def how_to_accept(rows: Sequence[Row]) -> Iterator[str]:
     """Yield the option that accepts the open rows that wait for no test, or why there is none."""
     settled = [row for row in rows if row.is_open and not row.is_pending]
-    names = [*_rows_by_line(settled)]
+    names = dict.fromkeys(row.exact_name for row in settled)
     if harms := [*dict.fromkeys(row.harm for row in settled if row.harm)]:
         yield f"Nobody can accept {' or '.join(harms)}."
     elif names and not _typo_rows(rows):
@@ -141,8 +141,11 @@ def how_to_accept(rows: Sequence[Row]) -> Iterator[str]:
 
 
 def idle_acceptances(rows: Sequence[Row], risks: Sequence[Risk]) -> Iterator[str]:
-    """Yield a message for each of `risks`, also from `--accept`, that accepts none of `rows`."""
-    names = {name for row in rows for name in (row.name, row.group) if name}
+    """Yield a message for each of `risks` that accepts none of `rows`, or more than these.
+
+    Those from `--accept` are among them.
+    """
+    names = {name for row in rows for name in row.names}
     entries = []
     for risk in risks:
         if risk.reason != BY_OPTION:
@@ -153,12 +156,27 @@ def idle_acceptances(rows: Sequence[Row], risks: Sequence[Risk]) -> Iterator[str
     yield from misspelt_risks(entries)
     yield from unused_in_rows(entries, names)
     yield from dict.fromkeys(_why_rows_stay_open(rows, risks))
+    yield from _wide_acceptances(rows, risks)
+
+
+def _wide_acceptances(rows: Iterable[Row], risks: Sequence[Risk]) -> Iterator[str]:
+    """Yield what each of `risks` covers among `rows`, if it would also cover other findings."""
+    covered_by_name: dict[str, list[str]] = {}
+    for row in rows:
+        if row.harm or row.standing is Standing.NOT_WORSE:
+            continue
+        for name in row.names:
+            if name != row.exact_name and accepting(risks, name, value=row.value):
+                covered_by_name.setdefault(name, []).append(row.exact_name)
+    for name, covered in covered_by_name.items():
+        way_out = f"to accept only those of this run, write {','.join(dict.fromkeys(covered))}"
+        yield f"Accepted widely: {name} also covers findings that come later; {way_out}"
 
 
 def _why_rows_stay_open(rows: Iterable[Row], risks: Sequence[Risk]) -> Iterator[str]:
     """Yield why an entry of `risks` that names an open row does not accept that row."""
     for row in (row for row in rows if row.is_open):
-        for name in (row.name, row.group):
+        for name in row.names:
             if why := why_not_accepted(risks, name, value=row.value):
                 yield f"[{name}] {why}"
 
@@ -169,9 +187,9 @@ def _rows_by_line(rows: Iterable[Row]) -> dict[str, list[Row]]:
     for row in rows:
         groups.setdefault(row.group or row.name, []).append(row)
     lines: dict[str, list[Row]] = {}
-    for group, members in groups.items():
-        name = group if len(members) > 1 else members[0].name
-        lines.setdefault(name, []).extend(sorted(members, key=_rank_by_gravity))
+    for members in groups.values():
+        gravest_first = sorted(members, key=_rank_by_gravity)
+        lines.setdefault(gravest_first[0].name, []).extend(gravest_first)
     return lines
 
 
@@ -257,4 +275,4 @@ def table_cells(rows: Iterable[Row], *, with_advice: bool = True) -> Iterator[tu
             parts += _labelled(_new_advice(row, given))
         elif with_advice and row.accepted_by:
             parts += _labelled(_acceptance(row))
-        yield row.standing + by, " | ".join(parts), row.name
+        yield row.standing + by, " | ".join(parts), row.exact_name

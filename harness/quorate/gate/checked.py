@@ -1,6 +1,6 @@
 """The rows that need no lab: the findings and forecasts of the check, and the limits."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -11,7 +11,7 @@ from quorate.judge.limits import in_force
 from quorate.judge.waits import waits
 from quorate.report import site_words
 from quorate.risks.risk import greatest_value
-from quorate.runs.rows import Row, Standing, row_name
+from quorate.runs.rows import Row, Standing, row_detail, row_name
 from quorate.site.check.check import BrokenRule, Checked, Spot
 from quorate.site.check.compare import (
     HOW_TO_STATE_RAM,
@@ -57,8 +57,9 @@ def rows_of_check(difference: Difference) -> Iterator[Row]:
     if forced := sorted(
         _vms_stopped_by_force(difference.new) - _vms_stopped_by_force(difference.old)
     ):
-        yield _row_of_dropped_promise(
-            "orderly stop", f"each stop or move switches {named(forced)} off at once"
+        text = f"each stop or move switches {named(forced)} off at once"
+        yield replace(
+            _row_of_dropped_promise("orderly stop", text), detail=row_detail(",".join(forced))
         )
     for action in difference.actions or ():
         yield _row_of_action(action, difference.old)
@@ -77,7 +78,14 @@ def _row_of_finding(finding: BrokenRule, old: Checked) -> Row:
         fix=shown[0].instead,
         value=greatest_value(spot.harm.value for spot in new_spots),
         is_typo=rule.about == "reading" and bool(shown[0].meant),
+        detail=detail_of_spots(new_spots),
     )
+
+
+def detail_of_spots(spots: Sequence[Spot]) -> str:
+    """Return the detail of a row that stands for `spots`: their subjects and states."""
+    subjects = sorted({spot.subject for spot in spots})
+    return row_detail(subjects[0], subjects[1:]) if subjects else ""
 
 
 def _row_of_action(action: Action, old: Checked) -> Row:
@@ -113,7 +121,8 @@ def rows_of_first_check(checked: Checked) -> Iterator[Row]:
 
 def incomplete_row(why: str) -> Row:
     """Return the row of a check that has not seen all that it needs."""
-    return Row("check:incomplete", Standing.UNKNOWN, f"not checked: {why}")
+    text = f"not checked: {why}"
+    return Row("check:incomplete", Standing.UNKNOWN, text, detail=row_detail("", [why]))
 
 
 def _new_spots(finding: BrokenRule, old: Checked) -> list[Spot]:
@@ -126,11 +135,19 @@ def _new_spots(finding: BrokenRule, old: Checked) -> list[Spot]:
     ]
     if finding.rule.severity == "error" or not of_same_rule:
         return [*finding.remarks]
-    # Its state may differ: a change that fixes one of two short timeouts makes nothing worse.
-    had = {(spot.harm.subject, spot.harm.part) for alike in of_same_rule for spot in alike.remarks}
+    had = {_key_of_warning(spot) for alike in of_same_rule for spot in alike.remarks}
     names = names_in(old.site)
-    others = (spot for spot in finding.remarks if (spot.harm.subject, spot.harm.part) not in had)
+    others = (spot for spot in finding.remarks if _key_of_warning(spot) not in had)
     return [spot for spot in others if not names or {*spot.harm.subject.split(",")} <= names]
+
+
+def _key_of_warning(spot: Spot) -> tuple[str, str, str]:
+    """Return what makes `spot` the same warning as an earlier one.
+
+    Only a grave state counts: a change that fixes one of two short timeouts makes nothing worse.
+    """
+    harm = spot.harm
+    return harm.subject, harm.part, harm.state if harm.is_grave else ""
 
 
 def _row_of_forecast(worse: Worse) -> Row:
@@ -146,9 +163,10 @@ def _row_of_forecast(worse: Worse) -> Row:
     rest = Worse(worse.before, replace(after, memory_mib={}, headroom={}))
     lines += site_words.new_in_forecast(rest)
     text = f"{site_words.event(after)}: {named(lines, 2)}"
+    detail = row_detail(",".join(after.nodes), [after.event, *worse.harms])
     if worse.is_sure:
-        return Row(row_name("forecast", after.event), Standing.WORSE, text)
-    return Row(MEMORY, Standing.UNKNOWN, text, fix=HOW_TO_STATE_RAM)
+        return Row(row_name("forecast", after.event), Standing.WORSE, text, detail=detail)
+    return Row(MEMORY, Standing.UNKNOWN, text, fix=HOW_TO_STATE_RAM, detail=detail)
 
 
 def _shortage_in_words(need_mib: int, room_mib: int) -> str:

@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from pathlib import Path
+from zlib import crc32
 
 from quorate.errors import Exit
 from quorate.risks import risk
@@ -16,6 +17,8 @@ from quorate.risks.risk import Risk
 from quorate.runs.run_folder import user
 
 BY_OPTION = "named with --accept"
+LONGEST_DETAIL = 48
+"""Characters of a row's detail that are written out."""
 
 
 class Standing(StrEnum):
@@ -31,7 +34,7 @@ class Row:
     """One thing that a change can make worse."""
 
     name: str
-    """By which a person accepts it. The rows of several tests can share one."""
+    """Its kind. A person who accepts that accepts each row of this name, also a later one."""
     standing: Standing
     text: str
     test: str = ""
@@ -58,6 +61,18 @@ class Row:
     """Whether it is a misspelt name, from which all other rows may follow."""
     is_new_limit: bool = False
     """Whether the test meets a limit of the stack only with the change."""
+    detail: str = ""
+    """From `row_detail`: what tells it from a row of that name for another subject or state."""
+
+    @property
+    def exact_name(self) -> str:
+        """The name that accepts only this row: `check:cache-unsafe:mail:vda`."""
+        return f"{self.name}:{self.detail}" if self.detail else self.name
+
+    @property
+    def names(self) -> list[str]:
+        """All names that accept this row, the narrowest first."""
+        return [name for name in dict.fromkeys((self.exact_name, self.name, self.group)) if name]
 
     @property
     def harm(self) -> str:
@@ -74,6 +89,19 @@ def row_name(*parts: object) -> str:
     """Join `parts` to a name that a shell takes as one word, as `part:ipmi-east:ip`."""
     words = (re.sub(r"[^\w.]+", "-", str(part), flags=re.ASCII).strip("-") for part in parts)
     return ":".join(filter(None, words))
+
+
+def row_detail(subject: str, facts: Iterable[str] = ()) -> str:
+    """Return the detail of a row about `subject`, which has commas between its names.
+
+    A digest stands for the further `facts`, in any order, and for what cannot be written out.
+    """
+    readable = row_name(*subject.split(","))
+    further = sorted(set(facts))
+    if not further and subject.isascii() and len(readable) <= LONGEST_DETAIL:
+        return readable
+    digest = crc32("\n".join([subject, *further]).encode(errors="replace"))
+    return row_name(*readable[:LONGEST_DETAIL].split(":"), f"{digest:08x}")
 
 
 def accepted_risks(names: Iterable[str], *places: Path) -> list[Risk]:
@@ -97,7 +125,7 @@ def _with_acceptance(row: Row, risks: Collection[Risk]) -> Row:
     """Return `row` with who accepts it and why, if one of `risks` covers it."""
     if row.harm:
         return replace(row, accepted_by="", reason="")
-    for name in (row.name, row.group):
+    for name in row.names:
         if entry := risk.accepting(risks, name, value=row.value):
             return replace(row, accepted_by=entry.by, reason=entry.reason)
     return row

@@ -85,7 +85,8 @@ def unused_in_rows(risks: Sequence[Risk], rows: Collection[str]) -> Iterator[str
             hint = question(nearly(risk.rule, rows))
             yield _covers_nothing(risk, f"no row has that name{hint}")
         elif not risk.is_about(risk.rule, ""):
-            yield _covers_nothing(risk, "a row has only a name; remove `subject` and `finding`")
+            way_out = "remove `subject` and `finding`, and write the name that follows --accept"
+            yield _covers_nothing(risk, f"a row has only a name; {way_out}")
 
 
 def tests_named_by(risk: Risk) -> set[str]:
