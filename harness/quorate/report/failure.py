@@ -85,6 +85,11 @@ def promise_not_kept(judged: Judgement, finding: Finding) -> str:
     return _promise_sentence(judged, finding, unmet_of(None, finding))
 
 
+def without_snapshot(text: str) -> str:
+    """Return the `text` of a failed wait without the state of the whole cluster that follows."""
+    return STORED_SNAPSHOT.split(text)[0]
+
+
 def _statement(judged: Judgement, diagnosis: Diagnosis, what: list[str]) -> Statement:
     """Return the statement of `diagnosis`, which begins with the sentences `what`."""
     fetch = (diagnosis.cause.fetch or FETCH) if diagnosis.needs_evidence else ""
@@ -167,7 +172,7 @@ def _promise_sentence(judged: Judgement, finding: Finding, unmet: Unmet | None) 
         if unmet.waited_s is None:
             return f"This did not hold: {missing}."
         return f"This did not happen within {unmet.waited_s:.0f} s: {missing}."
-    text = STORED_SNAPSHOT.split(format_finding(judged, finding))[0]
+    text = without_snapshot(format_finding(judged, finding))
     invariant = finding.rule.partition(".")[0]
     if text.startswith(f"{invariant}: "):  # the number goes behind the sentence
         text = f"{text.removeprefix(f'{invariant}: ')} ({invariant})"

@@ -68,6 +68,21 @@ class Run:
         name = corosync.get("cluster_name") if isinstance(corosync, dict) else None
         return f"the cluster {name} in the lab" if name else "a cluster that the run does not name"
 
+    @property
+    def machines(self) -> str:
+        """The nodes and the VMs of the run's cluster, in words."""
+        nodes, guests = self.plan.get("nodes"), self.plan.get("guests")
+        if isinstance(nodes, dict) and isinstance(guests, dict):
+            return f"Nodes {', '.join(nodes)}; VMs {', '.join(guests)}"
+        return "The run does not name its nodes"
+
+    @property
+    def place(self) -> str:
+        """How the run has reached its cluster, in words; "" if that is not recorded."""
+        if "existing" in self.facts:
+            return "tested through SSH"
+        return f"a lab with Debian {self.facts['release']}" if "release" in self.facts else ""
+
     @cached_property
     def settings(self) -> list[tuple[str, ...]]:
         """A row for each setting that differs from the reference plan, with both values."""

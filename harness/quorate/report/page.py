@@ -5,6 +5,7 @@ from pathlib import Path
 
 from quorate.report.drawing import draw_levels
 from quorate.report.entry import function_and_variant, promise_of, title_with_variant
+from quorate.report.failure import without_snapshot
 from quorate.report.overview import Overview
 from quorate.report.rendering import write_html
 from quorate.report.sentences import sentence
@@ -20,6 +21,7 @@ FILTERS = (
     sentence,
     repeat_statistics,
     title_with_variant,
+    without_snapshot,
 )
 
 

@@ -45,6 +45,12 @@ def test_the_reason_stands_before_an_old_error_and_has_its_cause_once(tmp_path):
     assert "f is slow" in text
 
 
+def test_the_state_of_the_whole_cluster_stands_only_below_the_signatures(tmp_path):
+    row = Row("expected:cut", Standing.WORSE, "not in 90 s: web runs; last seen: DC alpha", CUT)
+    above, below = stored_text(comparison_of([row]), tmp_path).split("Tested by")
+    assert ("web runs." in above, "DC alpha" in above, "DC alpha" in below) == (True, False, True)
+
+
 def test_the_table_of_a_night_has_each_cause_once():
     assert str([*table_cells(SLOW)]).count("the handler waits") == 1
 

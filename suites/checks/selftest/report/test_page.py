@@ -122,7 +122,7 @@ def test_the_summary_counts_a_flood_of_one_rule_and_hides_no_other_rule(tmp_path
         ({"verdict": Verdict.INVALID}, "Worst outage Not measured. Lost writes Not measured."),
         ({"losses": {"web.file": Losses(lost=(3,))}}, "writes were lost or altered in 1 test"),
         ({"losses": {"web.file": "lost 1 (3)"}}, "writes were lost or altered in 1 test"),
-        ({"losses": {}}, "Not measured. In 1 test, a store could not be checked"),
+        ({"losses": {}}, "Not measured. In 1 test, not all writes could be checked"),
         ({"limits": ()}, "no limit stated"),
         (
             {"untested": (Finding(rule="untested.end"),)},
@@ -283,6 +283,20 @@ def test_first_screen_says_that_it_was_a_twin(tmp_path):
     assert all("a twin of office" in text(page, f"//{part}") for part in ("header", "div[@id]"))
     assert "2 parts that the twin replaces or lacks" in text(page)
     assert text(page, "//*[@id='cluster']/following-sibling::ul") == f"{MARKUP} Alerts: pager"
+
+
+def test_a_joined_report_names_its_cluster_once_and_counts_its_interrupted_runs(tmp_path):
+    facts = {"began": "2027-01-08T13:00:19+00:00", "release": "trixie", "unfinished": [OTHER.id]}
+    for name, more in {"old": {}, "new": {"changes": "a shorter token"}}.items():
+        store(tmp_path / name)
+        (tmp_path / name / "plan.json").write_text('{"nodes": {"a": {}}, "guests": {"web": {}}}')
+        (tmp_path / name / "run.json").write_text(json.dumps(facts | more))
+    page = page_of(tmp_path / "old", tmp_path / "new")
+    assert text(page).endswith(
+        "Cluster Nodes a; VMs web; a lab with Debian trixie. Changed in some runs: a shorter token."
+    )
+    assert "2 runs did not finish." in text(page)
+    assert text(page, "//dt[.='Ended in']/following-sibling::dd[1]") == "Other fault Other fault"
 
 
 def test_a_joined_report_has_each_part_of_its_twins_once(tmp_path):
