@@ -115,14 +115,19 @@ def blaming_the_change(rows: Sequence[Row]) -> Iterator[Row]:
 
 def open_rows(rows: Sequence[Row]) -> Iterator[str]:
     """Yield the lines that list the accepted, the worse and the unknown `rows`."""
-    yield from _section("Accepted", _entries_of_rows(row for row in rows if row.accepted_by))
-    for standing in (Standing.WORSE, Standing.UNKNOWN):
-        yield from _section(standing.capitalize(), _entries_of_rows(reasons(rows, standing)))
+    yield from _section("Accepted", _entries(points(row for row in rows if row.accepted_by)))
+    for standing, of_standing in reasons(rows).items():
+        yield from _section(standing.capitalize(), _entries(of_standing))
 
 
-def reasons(rows: Sequence[Row], standing: Standing) -> list[Row]:
-    """Return the open `rows` of one `standing`, without those that may follow from a typo."""
-    return [row for row in _typo_rows(rows) or rows if row.is_open and row.standing is standing]
+def reasons(rows: Sequence[Row]) -> dict[Standing, list[Point]]:
+    """Return the worse and the unknown points of `rows`, without what may follow from a typo."""
+    unsettled = _typo_rows(rows) or [row for row in rows if row.is_open]
+    given: list[str] = []
+    return {
+        standing: points((row for row in unsettled if row.standing is standing), given)
+        for standing in (Standing.WORSE, Standing.UNKNOWN)
+    }
 
 
 def _typo_rows(rows: Iterable[Row]) -> list[Row]:
@@ -198,29 +203,34 @@ def _rank_by_gravity(row: Row) -> int:
     return next(rank for rank, prefix in enumerate(GRAVEST) if row.name.startswith(prefix))
 
 
-def points(rows: Iterable[Row]) -> Iterator[Point]:
-    """Yield a point for each name among `rows`. A cause or a fix is given only once."""
-    given: set[tuple[str, str]] = set()
+def points(rows: Iterable[Row], given: list[str] | None = None) -> list[Point]:
+    """Return a point for each name among `rows`. `given` collects the advice, to give it once."""
+    given = [] if given is None else given
+    named_points = []
     for name, (row, *others) in _rows_by_line(rows).items():
         is_mirrored = name.startswith("forecast:")  # the other node's row says the same
         advice = _new_advice(row, given) if row.is_open else _acceptance(row)
-        yield Point(name, row, [] if is_mirrored else others, advice)
+        named_points.append(Point(name, row, [] if is_mirrored else others, advice))
+    return named_points
 
 
-def _entries_of_rows(rows: Iterable[Row]) -> list[list[str]]:
-    """Return the lines of a terminal for each point among `rows`."""
+def _entries(shown: Iterable[Point]) -> list[list[str]]:
+    """Return the lines of a terminal for each of the `shown` points."""
     entries = []
-    for point in points(rows):
+    for point in shown:
         more = f"; the page has {len(point.others)} more" if point.others else ""
         entries.append([f"[{point.name}] {point.text}{more}", *_labelled(point.advice)])
     return entries
 
 
-def _new_advice(row: Row, given: set[tuple[str, str]]) -> dict[str, str]:
-    """Return the cause and the fix of `row` unless they are among `given`, and add them there."""
-    parts = (("Cause", row.cause), ("Fix", row.fix))
-    advice = {label: text for label, text in parts if text and (label, text) not in given}
-    given.update(parts)
+def _new_advice(row: Row, given: list[str]) -> dict[str, str]:
+    """Return the cause and the fix of `row` unless a `given` text has them, and add them there."""
+    advice = {
+        label: text
+        for label, text in (("Cause", row.cause), ("Fix", row.fix))
+        if text and not any(earlier.endswith(text) for earlier in given)
+    }
+    given += advice.values()
     return advice
 
 
@@ -267,7 +277,7 @@ def verdict_counts(verdicts: Sequence[Verdict]) -> str:
 def table_cells(rows: Iterable[Row], *, with_advice: bool = True) -> Iterator[tuple[str, ...]]:
     """Yield `rows` as the cells of a table for a page, after its head."""
     yield "Result", "What", "Name"
-    given: set[tuple[str, str]] = set()
+    given: list[str] = []
     for row in rows:
         by = f", accepted by {row.accepted_by}" if row.accepted_by else ""
         parts = [row.text]

@@ -75,11 +75,11 @@ class Sheet:
     @property
     def reasons(self) -> list[tuple[str, str, Point]]:
         """The tone, the label and the point of what is worse, unknown, or only accepted."""
-        rows = self._comparison.rows
-        unknown = [row for row in words.reasons(rows, Standing.UNKNOWN) if not row.is_pending]
+        rows = [row for row in self._comparison.rows if row not in self.pending]
+        reasons = words.reasons(rows)
         return [
-            *(("fail", "Worse", point) for point in points(words.reasons(rows, Standing.WORSE))),
-            *(("invalid", "Unknown", point) for point in points(unknown)),
+            *(("fail", "Worse", point) for point in reasons[Standing.WORSE]),
+            *(("invalid", "Unknown", point) for point in reasons[Standing.UNKNOWN]),
             *(
                 ("accepted", f"{point.row.standing.capitalize()}, but accepted", point)
                 for point in points(self._accepted)

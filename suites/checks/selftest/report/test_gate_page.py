@@ -6,7 +6,7 @@ from dataclasses import replace
 import pytest
 from lxml import html
 from quorate.compare import page
-from quorate.compare.answer import table_cells
+from quorate.compare.answer import blaming_the_change, table_cells
 from quorate.compare.comparison import compare
 from quorate.compare.story import Proof, ProofState
 from quorate.gate.answer import Answer
@@ -49,6 +49,14 @@ def test_the_state_of_the_whole_cluster_stands_only_below_the_signatures(tmp_pat
     row = Row("expected:cut", Standing.WORSE, "not in 90 s: web runs; last seen: DC alpha", CUT)
     above, below = stored_text(comparison_of([row]), tmp_path).split("Tested by")
     assert ("web runs." in above, "DC alpha" in above, "DC alpha" in below) == (True, False, True)
+
+
+def test_a_fix_that_is_not_proved_does_not_repeat_the_cause_of_its_worse_test(tmp_path):
+    unproved = replace(SLOW[0], name="fix:a-rule", standing=Standing.UNKNOWN, group="")
+    comparison = comparison_of(blaming_the_change([*SLOW, unproved]))
+    for text in (stored_text(comparison, tmp_path), "".join(Answer(comparison).last_screen())):
+        assert (text.count("the handler waits"), text.count("Wait less")) == (1, 1)
+        assert "Unknown:" in text
 
 
 def test_the_table_of_a_night_has_each_cause_once():
