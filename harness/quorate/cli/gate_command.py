@@ -35,7 +35,8 @@ _GUEST = typer.Option(
 _MINUTES = typer.Option(
     min=1,
     max=9999,
-    show_default=f"{MINUTES}, for a blind choice {BLIND_MINUTES}, or what the deciding tests need",
+    show_default=f"{MINUTES}; {BLIND_MINUTES} for a script or a package, whose effect is unknown; "
+    "or what the necessary tests take",
     help="The time of the whole command, with its builds. The worst finding is tested first.",
 )
 _ROUNDS = typer.Option(

@@ -181,9 +181,9 @@ def _upgrade_project(folder: Path) -> None:
         write(f"Replaced, with the former files in {done.kept_in}:", *done.replaced)
         diff = shlex.join(("diff", "-ru", str(done.kept_in), str(folder)))
         how = f"LC_ALL=C {diff} | grep -v '^Only in'"
-        write("If you had edited one, or copied it elsewhere, do so again. To compare, type:", how)
+        write("If you had edited or installed one of them, do so again. To compare, type:", how)
     write("The examples and the schema are those of this version.")
-    write("If you have a twin from an earlier version, make it again with `quorate twin`.")
+    write("A twin from an earlier version still works; `quorate twin` renews it.")
 
 
 def _print_contents(folder: Path, names: list[str]) -> None:
@@ -196,11 +196,11 @@ def _print_contents(folder: Path, names: list[str]) -> None:
 
 def _print_next_steps(folder: Path, test: str, cluster: str) -> None:
     """Print what to type in the new project `folder`: `test`, or without a lab, a check."""
-    enter = f"cd {shlex.quote(str(folder))}"
+    enter = [] if folder == Path() else [f"cd {shlex.quote(str(folder))}"]
     if not lacks_lab():
-        write("Now type, as root:", enter, "quorate doctor", test)
+        write("Now type, as root:", *enter, "quorate doctor", test)
         return
-    write("Now type:", enter, f"quorate check {cluster}")
+    write("Now type:", *enter, f"quorate check {cluster}")
     if IN_CHECKOUT:
         write("The tests need the lab. To install it, type `make tools` in Quorate's checkout.")
     else:

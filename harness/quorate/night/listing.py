@@ -5,13 +5,21 @@ from itertools import count
 from math import inf
 
 from quorate.compare.one_test import short_name
-from quorate.gate.choice import OWN, Candidate
+from quorate.gate.choice import CORE, OWN, Candidate
 from quorate.gate.words import minutes
-from quorate.night.order import FIRST_SHARE, SKIPPED, SMOKE, fitting
+from quorate.night.order import DECIDES, FIRST_SHARE, IN_TURN, RED, SKIPPED, SMOKE, fitting
 from quorate.night.plan import NightPlan
 from quorate.text import counted
 
 LISTED, WEEK = 16, 7
+IN_WORDS = {
+    DECIDES: "needed for a pass",
+    CORE: "runs each night",
+    IN_TURN: "has waited longest",
+    RED: "failed when it last ran",
+    OWN: "your own test",
+}
+"""The reasons to run a test that are not plain as they are."""
 
 
 def listing(plan: NightPlan) -> Iterator[str]:
@@ -21,11 +29,15 @@ def listing(plan: NightPlan) -> Iterator[str]:
     whole = minutes(plan.start_s + sum(test.seconds for test in tonight) / plan.labs.count)
     yield f"Tonight: {counted(len(tests), 'test')} in about {counted(whole, 'minute')}"
     for test in tests[:LISTED]:
-        yield f"{minutes(test.seconds):4} min  {short_name(test.id)} ({why[test]})"
+        reason = IN_WORDS.get(why[test], why[test])
+        yield f"{minutes(test.seconds):4} min  {short_name(test.id)} ({reason})"
     if tests[LISTED:]:
         yield f"  and {len(tests) - LISTED} more; -q lists all"
     smoke, skipped = ([why[test] for test in tonight].count(kind) for kind in (SMOKE, SKIPPED))
-    yield f"Smoke tests: {smoke}. Skipped on this cluster: {skipped}."
+    yield (
+        f"Also {counted(smoke, 'quick check')} of the installation. "
+        f"Skipped, because this cluster lacks what they need: {counted(skipped, 'test')}."
+    )
     yield from _lines_about_turns(plan)
     if plan.labs.reason:
         yield plan.labs.reason
@@ -48,9 +60,12 @@ def _lines_about_turns(plan: NightPlan) -> Iterator[str]:
     if in_turn:
         weekly = next(length for length in count(10, 10) if nights_with(60 * length) <= WEEK)
         needed = nights_with(plan.request.hours.left_s)
-        when = "not in so few minutes" if needed == inf else f"in {counted(int(needed), 'night')}"
-        yield f"Each of {counted(len(first_of_function), 'test function')} has its turn: {when}."
-        yield f"For a turn each week, allow --minutes {weekly}."
+        all_tests = f"all {counted(len(first_of_function), 'kind')} of test"
+        if needed == inf:
+            yield f"With so few minutes, the nights never get through {all_tests}."
+        else:
+            yield f"It takes {counted(int(needed), 'night')} to run {all_tests} once."
+        yield f"To run each kind once a week, allow --minutes {weekly}."
 
 
 def _count_nights(tests: Sequence[Candidate], seconds: float) -> float:

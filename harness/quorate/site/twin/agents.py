@@ -36,7 +36,9 @@ def agents_of_vm(vm: Workload, plan: Plan, notes: Notes) -> Iterator[tuple[str, 
     params |= {f"autoset_utilization_{name}": "false" for name in UTILIZATIONS}
     if plan.guests[vm.name].live:
         params |= {"migration_transport": "ssh", "migrateuri": "tcp://%n"}
-        notes.replaced.add("Live migration goes over SSH and the backplane", vm.name)
+        notes.replaced.add(
+            "Live migration goes over SSH and the lab's network between the nodes", vm.name
+        )
         if "--unsafe" in vm.owner.params["migrate_options"].text:
             params["migrate_options"] = "--unsafe"
     if vm.owner.params["monitor_scripts"].text == paused_vms.PATH:  # the lab installs that script
@@ -71,14 +73,16 @@ def stand_in_agent(resource: Resource, plan: Plan, notes: Notes) -> Agent:
         hosts = [
             str(plan.gateway("lan")) for _ in resource.params["host_list"].text.split() or [""]
         ]
-        notes.replaced.add("The lab's gateway, for each ping target", resource.id)
+        notes.replaced.add(
+            "These ping resources ping the lab's gateway instead of your targets", resource.id
+        )
         quick = {"attempts": "1"} if resource.type == "pingd" else {}  # its monitor did not wait
         return with_own_params(
             resource, "ocf:pacemaker:ping", {"host_list": " ".join(hosts), **quick}, notes
         )
     name = "Stateful" if resource.is_promotable else "Dummy"
     notes.replaced.add(
-        f"Pacemaker's {name}, which does nothing", f"{resource.id} ({resource.type})"
+        f"Pacemaker's {name}, which does nothing, stands in for", f"{resource.id} ({resource.type})"
     )
     return f"ocf:pacemaker:{name}", {}
 
@@ -88,7 +92,9 @@ def _agent_of_layer(layer: Resource, workload: Workload, plan: Plan, notes: Note
     disk = workload.disk
     if layer.type == "drbd":
         if workload.volume != (real_name := volume_of(layer)):
-            text = "Another name for a DRBD resource, because LVM refuses yours for its disk"
+            text = (
+                "These DRBD resources have another name, because LVM refuses yours for their disk"
+            )
             notes.replaced.add(text, f"{workload.volume} ({real_name})")
         return "ocf:linbit:drbd", {"drbd_resource": workload.volume}
     if layer.type == "Filesystem":
@@ -97,10 +103,11 @@ def _agent_of_layer(layer: Resource, workload: Workload, plan: Plan, notes: Note
         if options := [*filter(MOUNT_OPTION.fullmatch, layer.params["options"].text.split(","))]:
             params["options"] = ",".join(options)
         notes.replaced.add(
-            f"A new {disk.fstype} below /mnt", f"{layer.id} ({layer.params['fstype']})"
+            f"A new {disk.fstype} below /mnt stands in for",
+            f"{layer.id} ({layer.params['fstype']})",
         )
         return "ocf:heartbeat:Filesystem", params
-    notes.replaced.add("A new volume group, without tags", layer.id)
+    notes.replaced.add("A new volume group, without tags, stands in for that of", layer.id)
     if not disk.system_id:
         return "ocf:heartbeat:LVM", {"volgrpname": disk.group}
     params = {"vgname": disk.group, "vg_access_mode": "system_id"}
@@ -113,10 +120,10 @@ def with_own_params(resource: Resource, agent: str, given: dict[str, str], notes
     """Return `agent` with the lab's parameters `given`, and the harmless ones of `resource`."""
     harmless, params = KEPT.get(agent.rpartition(":")[2], "").split(), dict(given)
     if resource.type != agent.rpartition(":")[2] or resource.agent == "ocf:heartbeat:drbd":
-        notes.replaced.add(f"{agent}, for another agent of the same job", resource.id)
+        notes.replaced.add(f"{agent} stands in for the agent of", resource.id)
     for name, value in resource.params.items():
         if name in harmless and re.fullmatch(r"[\w.-]+|[\d -]+", value.text, re.ASCII):
             params[name] = value.text
         elif name not in given:
-            notes.left_out.add("Parameters", f"{name} of {resource.id}")
+            notes.left_out.add("These parameters are not copied", f"{name} of {resource.id}")
     return agent, params

@@ -49,7 +49,10 @@ def cib_of(site: Site, workloads: Sequence[Workload], plan: Plan, notes: Notes) 
     devices.add_missing_device(site, root, plan, notes)
     for rule in configuration.findall("constraints/rsc_location/rule"):
         if unknown := sorted(node_attributes.read_by(rule) & node_attributes.unknown(site)):
-            notes.left_out.add("Rules on attributes that nothing sets in the lab", *unknown)
+            notes.left_out.add(
+                "Rules on these attributes allow each node, because nothing sets them in the lab",
+                *unknown,
+            )
             allow_everywhere(rule)
     return text_of(root)
 
@@ -81,7 +84,9 @@ def with_ties_broken(cib: str, node: str, notes: Notes) -> str:
     The lab removes the constraint after the start, since it would cause a failback.
     """
     root = etree.fromstring(cib)
-    notes.replaced.add("Your constraints leave it to chance whether all starts; it begins on", node)
+    notes.replaced.add(
+        "Your constraints leave it to chance whether all resources start, so the twin prefers", node
+    )
     if root.find(".//nvpair[@name='symmetric-cluster'][@value='false']") is None:
         where = {"id": TIE, "rsc-pattern": ".*", "node": node, "score": "1"}
         etree.SubElement(root.findall("configuration/constraints")[0], "rsc_location", where)
@@ -102,7 +107,9 @@ def _set_nodes(site: Site, nodes: Element, plan: Plan, notes: Notes) -> None:
         node.set("id", str(member.id))
         for name, value in node_attributes.when_healthy(site).items():
             if name not in pinged and not name.startswith("master-"):
-                notes.replaced.add("Node attributes that always say healthy", name)
+                notes.replaced.add(
+                    "These node attributes always say that the node is healthy", name
+                )
                 set_value(node, "instance_attributes", name, value)
 
 
@@ -137,7 +144,8 @@ def _ban_from_nodes(
     name, constraints = top.get("id", ""), child(configuration, "constraints")
     for node in nodes:
         notes.replaced.add(
-            "Bans from a node that only votes, or has no replica", f"{name} from {node}"
+            "Added constraints keep resources from a node that only votes, or has no replica",
+            f"{name} from {node}",
         )
         ban = {"rsc": name, "node": node, "score": "-INFINITY", "resource-discovery": "never"}
         etree.SubElement(

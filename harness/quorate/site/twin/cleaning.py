@@ -40,7 +40,9 @@ def _drop_elements(root: Element, notes: Notes) -> None:
             remove(element)
     for constraint in root.findall("configuration/constraints/*"):
         if (name := constraint.get("id", "")).startswith(CONSTRAINT):
-            notes.left_out.add("State of the moment", name)
+            notes.left_out.add(
+                "Temporary state, such as standby, maintenance or a ban by DRBD, is cleared", name
+            )
             remove(constraint)
         elif name.startswith("cli-"):
             notes.own.add("Constraints that a move by hand has left", name)
@@ -93,7 +95,9 @@ def _disguise_attribute(root: Element, name: str, notes: Notes) -> bool:
     for element, key in product((*pairs, *tests, *levels), ("value", "target-value")):
         if value := element.get(key):
             element.set(key, aliases.setdefault(value.lower(), str(len(aliases) + 1)))
-    notes.replaced.add("Numbers, for the values of node attributes that may be secrets", name)
+    notes.replaced.add(
+        "These node attributes may be secrets, so numbers stand in for their values", name
+    )
     return True
 
 
@@ -109,7 +113,10 @@ def _may_keep_setting(
     fence_devices = [member for member in site.cib.members(whose) if member.is_fence_device]
     is_meant = fence_devices if value.name == "target-role" else whose in arbitrators
     if _is_temporary_state(value) and not (is_meant and value.name in ("target-role", "standby")):
-        notes.left_out.add("State of the moment", f"{value} of {whose}")
+        notes.left_out.add(
+            "Temporary state, such as standby, maintenance or a ban by DRBD, is cleared",
+            f"{value} of {whose}",
+        )
         return False
     is_amount = within.tag == "utilization" and value.text.isdecimal()
     is_known = (
@@ -118,7 +125,7 @@ def _may_keep_setting(
     is_refused = value.name == "stonith-action" and value.text not in ("reboot", "off")
     if is_known and PLAIN.fullmatch(value.text) and not is_refused:
         return True
-    notes.left_out.add("Unknown or invalid settings", value.name)
+    notes.left_out.add("These settings are unknown or invalid, and are not copied", value.name)
     return False
 
 

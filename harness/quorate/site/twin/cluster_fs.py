@@ -45,9 +45,11 @@ def dlm_parameters(site: Site, notes: Notes) -> dict[str, str]:
     """Return the parameters of DLM's agent, which would else guess them from its id."""
     params = {"daemon": "dlm_controld", "args": "-s 0"}
     notes.replaced.add("DLM has its default settings, without dlm.conf or your arguments")
-    notes.replaced.add("DLM can fence. On Debian 13 that needs a fix; see docs/findings.md")
+    notes.replaced.add(
+        "DLM can fence. On Debian 13 that needs a fix; see the known problems in the manual"
+    )
     if not fencing.is_on(site):
-        notes.replaced.add("allow_stonith_disabled=true; DLM then hangs when a node is lost")
+        notes.replaced.add("allow_stonith_disabled=true is added, so DLM hangs when a node is lost")
         params["allow_stonith_disabled"] = "true"
     return params
 
@@ -64,12 +66,14 @@ def add_locking_and_orders(
     if dlm := lock_manager(site):
         pairs.append((mount, dlm))
     else:
-        notes.replaced.add("Pacemaker starts DLM, for your own locking or O2CB below", mount.id)
+        notes.replaced.add(
+            "Pacemaker starts DLM, instead of your own locking or O2CB, for", mount.id
+        )
         _add_lock_manager(configuration, site.nodes)
         _add_order(configuration, f"{ADDED}-clone", "start", mount)
     for user, lower in pairs:
         if lower.id not in (end.id for end in site.constraints.firm_orders.leaders(user.id)):
-            text = "Mandatory orders, without which a start of the whole cluster fails"
+            text = "Mandatory orders are added, without which a start of the whole cluster fails"
             notes.replaced.add(text, f"{user.id} after {lower.id}")
             action = "promote" if lower.is_promotable else "start"
             _add_order(configuration, id_in_constraints(lower), action, user)

@@ -73,7 +73,9 @@ def _with_lab_node_ids(site: Site, lines: Iterable[str], notes: Notes) -> Iterat
     """Yield the `lines` of the quorum section, with the lab's ids for its tie breakers."""
     ids = {str(old): str(new) for old, new in node_ids(topology_of(site, {})).items() if old != new}
     if ids:
-        notes.replaced.add("Node ids from 1 in the same order, since yours are too high for knet")
+        notes.replaced.add(
+            "Node ids count from 1 in the same order, since yours are too high for knet"
+        )
     for line in lines:
         names_ids = line.strip().startswith(("tie_breaker:", "auto_tie_breaker_node:"))
         yield " ".join(ids.get(word, word) for word in line.split(" ")) if names_ids else line
@@ -116,7 +118,7 @@ def _former_defaults(site: Site, notes: Notes) -> Iterator[str]:
             notes.replaced.add("The token is 3000 ms; before Corosync 3.1 the default was 1000")
     cipher, digest = totem["crypto_cipher"].value, totem["crypto_hash"].value
     if cipher == "3des":
-        notes.replaced.add("aes256 for 3des, which Corosync 3 lacks")
+        notes.replaced.add("The cipher is aes256, because Corosync 3 lacks 3des")
         yield "crypto_cipher: aes256"
     if cipher not in ("", "none") and digest == "none":
         raise Refused(
@@ -151,4 +153,4 @@ def _copied_options(real_section: Directive, notes: Notes) -> Iterator[str]:
             notes.own.add("Corosync", str(option))
             yield f"{option.name}: {option.value}"
         elif option.name not in REPLACED.split():
-            notes.left_out.add("Of corosync.conf", option.name)
+            notes.left_out.add("These options of corosync.conf are not copied", option.name)

@@ -52,7 +52,7 @@ def replace_fence_device(
     plugs = _plug_by_node(site, device, hosts)
     if any(node != plug for node, plug in plugs.items()):
         params["pcmk_host_map"] = ";".join(f"{node}:{plug}" for node, plug in plugs.items())
-        notes.replaced.add("Fence devices that fail or hit another node, as yours do", device.id)
+        notes.replaced.add("These fence devices fail or hit another node, as yours do", device.id)
     params |= _idle_actions(device)
     if device.type in (*fence_device.PRETEND, "fence_heuristics_ping"):
         params |= {"pcmk_reboot_action": "monitor", "pcmk_off_action": "monitor"}
@@ -62,7 +62,8 @@ def replace_fence_device(
     )
     if fence_device.is_on_board(device):
         notes.left_out.add(
-            "That a BMC loses power with its node; the lab's still answers", device.id
+            "Your BMCs lose power with their node, but these devices still answer in the lab",
+            device.id,
         )
 
 
@@ -88,10 +89,12 @@ def _timing_params(site: Site, device: Resource, plan: Plan, notes: Notes) -> di
     if msgwait_s := sbd.msgwait_s(site, device):
         notes.replaced.add(f"A msgwait of {msgwait_s} s is assumed", device.id)
     if wait_s := device.params["power_wait"].seconds():
-        notes.replaced.add("A delay before the fencing, for power_wait after it", device.id)
+        notes.replaced.add(
+            "A delay before the fencing stands in for power_wait after it", device.id
+        )
     for name in device.params:
         if name not in params and not REPLACED.fullmatch(name):
-            notes.left_out.add("Parameters", f"{name} of {device.id}")
+            notes.left_out.add("These parameters are not copied", f"{name} of {device.id}")
     wait_s += 0 if "sbd" in plan.stack else msgwait_s
     if delay_s := device.params["delay"].seconds() + wait_s:
         params["delay"] = str(ceil(delay_s))
@@ -101,7 +104,9 @@ def _timing_params(site: Site, device: Resource, plan: Plan, notes: Notes) -> di
 def add_missing_device(site: Site, root: Element, plan: Plan, notes: Notes) -> None:
     """Add a fence device to the twin's CIB if `site` fences by watchdog, or shows no device."""
     if fencing.by_watchdog(site):
-        notes.replaced.add("fence_virt after stonith-watchdog-timeout, for the watchdog", ADDED)
+        notes.replaced.add(
+            "Instead of the watchdog, fence_virt fences after stonith-watchdog-timeout", ADDED
+        )
         delay = f"{ceil(sbd.waited_s(site) or 10)}s"
     elif fencing.is_on(site) and not fencing.devices(site):
         notes.replaced.add("The files show no fencing, so a working device is assumed", ADDED)

@@ -42,7 +42,9 @@ def _compare_findings(original: Checked, twin: Checked, notes: Notes) -> None:
 def _compare_forecasts(original: Checked, twin: Checked, notes: Notes) -> None:
     """Note each resource that starts on another node in the twin, or fares otherwise there."""
     if not (original.now and twin.now):
-        notes.left_out.add("A comparison of the forecasts, since `quorate check` gives none")
+        notes.left_out.add(
+            "Nothing shows that the twin fails over as your cluster does: the check has no forecast"
+        )
         return
     starts_elsewhere = False
     for resource in original.site.resources:
@@ -52,7 +54,8 @@ def _compare_forecasts(original: Checked, twin: Checked, notes: Notes) -> None:
         if yours != ours:
             starts_elsewhere = True
             notes.replaced.add(
-                "Another placement at the start", _both_placements(resource.id, ours, yours)
+                "These resources start on other nodes than yours",
+                _both_placements(resource.id, ours, yours),
             )
     forecasts = {(of_twin.event, frozenset(of_twin.nodes)): of_twin for of_twin in twin.forecasts}
     for forecast in original.forecasts:
@@ -60,7 +63,9 @@ def _compare_forecasts(original: Checked, twin: Checked, notes: Notes) -> None:
         if other and (
             changes := [*_forecast_differences(forecast, other, starts_elsewhere=starts_elsewhere)]
         ):
-            notes.replaced.add(f"Another forecast for {_event_in_words(forecast)}", *changes)
+            notes.replaced.add(
+                f"The twin differs from your cluster after {_event_in_words(forecast)}", *changes
+            )
 
 
 def certain_failures(twin: Checked, booted: Collection[str]) -> Iterator[str]:
@@ -73,8 +78,9 @@ def certain_failures(twin: Checked, booted: Collection[str]) -> Iterator[str]:
         )
     if any(replication.misreads_cib(site, link) for link in replication.links(site)):
         yield (
-            "A power cut will fail: crm-fence-peer.sh holds up the failover with your Pacemaker. "
-            "`quorate rules handler-misreads-cib` has the fix; --profile debian-12 avoids it."
+            "The test of a power cut will fail: with your Pacemaker, crm-fence-peer.sh holds up "
+            "the failover. `quorate rules handler-misreads-cib` has the fix. With --profile "
+            "debian-12, the lab has an older Pacemaker, on which that script works."
         )
         return
     for forecast in twin.forecasts:

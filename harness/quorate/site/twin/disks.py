@@ -59,11 +59,14 @@ def note_disks(site: Site, owner: Resource, storage: Sequence[Resource], notes: 
         path = storage_layers.device_of(site, user)
         is_open = path.startswith("/dev/drbd") and not site.drbd_of(storage[-1])
         if path and not is_open and lower not in storage_dependencies.providers(site, path):
-            text = "DRBD, for a disk that your files show on no DRBD, so that it may not fail over"
+            text = "The lab puts these on DRBD. Yours are on no DRBD, and may not fail over"
             notes.replaced.add(text, f"{path} of {user.id}")
     if stack and stack[-1].type != "drbd":
         where = " of ".join(filter(None, (storage_layers.device_of(site, stack[-1]), stack[-1].id)))
-        notes.replaced.add("The lab's shared disk; a local one would not fail over", where)
+        notes.replaced.add(
+            "These are on the lab's shared disk. If yours is a local disk, it does not fail over",
+            where,
+        )
     _note_parts(site, owner, notes)
 
 
@@ -75,9 +78,15 @@ def _note_parts(site: Site, owner: Resource, notes: Notes) -> None:
             continue
         if part.need.noun == "disk":
             risk = "" if part.answer == "moves" else ", which no resource moves to another node"
-            notes.left_out.add(f"Further disks{risk}", f"{part.need.name} of {owner.id}")
+            notes.left_out.add(
+                f"A VM gets only its first disk. It lacks these{risk}",
+                f"{part.need.name} of {owner.id}",
+            )
         elif part.need.kind not in ("package", "network"):
-            notes.left_out.add("What a VM needs of its node", f"{part.label} of {owner.id}")
+            notes.left_out.add(
+                "No test shows whether each node has what these VMs need",
+                f"{part.label} of {owner.id}",
+            )
 
 
 def note_unused_replicas(site: Site, in_use: Sequence[Resource], notes: Notes) -> None:
@@ -86,5 +95,5 @@ def note_unused_replicas(site: Site, in_use: Sequence[Resource], notes: Notes) -
         if replica not in in_use and any(
             link.is_asynchronous for link in replication.links(site, drbd)
         ):
-            text = "Writes to asynchronous DRBD resources, which a power cut can lose"
+            text = "No test writes to these asynchronous DRBD resources, which can lose writes"
             notes.left_out.add(text, drbd.name)

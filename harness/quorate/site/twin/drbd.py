@@ -62,7 +62,7 @@ def wrapper_of(
         nodes = [node.name for node in plan.data_nodes]
         lacking = [node for node in nodes if not broken_handlers.can_run(site, path, node)]
         if lacking:
-            notes.own.add("No fence-peer wrapper, as on the real", *lacking)
+            notes.own.add("These nodes lack the fence-peer wrapper, as yours do", *lacking)
         if copies := [copy for copy in copies if site.owner_of(copy.name) not in lacking]:
             notes.own.add("DRBD", "your copy of the fence-peer wrapper")
             oldest = min(
@@ -71,7 +71,7 @@ def wrapper_of(
             return [node for node in nodes if node not in lacking], {WRAPPER: oldest.text}
         if lacking == nodes:
             return [], {}
-    notes.left_out.add("Your own fence-peer handler, which does not run in the twin")
+    notes.left_out.add("Your own fence-peer handler does not run in the twin")
     return None, {}
 
 
@@ -100,12 +100,15 @@ def _resource_section(
         if is_old or () < versions.pacemaker(site) < (1, 1, 10):
             for name, default in OF_8_3.items():
                 if name not in options:
-                    notes.replaced.add("The defaults of DRBD 8.4", f"{name} {default}")
+                    notes.replaced.add("The defaults of DRBD 8.4 apply", f"{name} {default}")
         if drbd.hosts[2:] or len(drbd.devices) > 1:
-            notes.left_out.add("Further hosts or volumes of DRBD", drbd.name)
+            notes.left_out.add("These DRBD resources have only two hosts and one volume", drbd.name)
         options |= _assumed_second_primary(volume, options, notes)
     else:
-        notes.replaced.add("DRBD's defaults, without fencing, since its files lack", volume.name)
+        notes.replaced.add(
+            "DRBD's defaults apply, without fencing, because your files lack the resource",
+            volume.name,
+        )
         options = {"allow-two-primaries": "yes"} if volume.primaries == 2 else {}
     return section(
         f'resource "{volume}"', [*_resource_lines(volume, plan, dialect, options, tiebreakers)]
@@ -142,13 +145,15 @@ def _tiebreakers(drbd: Drbd, plan: Plan, options: dict[str, str], notes: Notes) 
     if options.get("quorum", "off") == "off":
         return ()
     if not plan.third_machines:
-        notes.left_out.add("DRBD's quorum, for lack of an arbitrator or a quorum device", drbd.name)
+        notes.left_out.add(
+            "DRBD's quorum is off, for lack of an arbitrator or a quorum device", drbd.name
+        )
         for name in QUORUM:
             options.pop(name, "")
     elif len(drbd.hosts) == 3 and drbd.diskless:
         notes.own.add("A diskless tiebreaker, which drbd.service starts", *plan.third_machines)
     else:
-        notes.replaced.add("One diskless tiebreaker for the further hosts of", drbd.name)
+        notes.replaced.add("One diskless tiebreaker stands in for the further hosts of", drbd.name)
     return plan.third_machines
 
 
@@ -179,14 +184,14 @@ def _copied_options(
         if within.endswith("handlers") or dialect.section.get(name) == "handlers":
             is_hook = name in ("after-resync-target", "unfence-peer")
             if option is not link.handler and not (is_hook and "crm-unfence-peer" in option.value):
-                notes.left_out.add("DRBD's handlers", name)
+                notes.left_out.add("These handlers of DRBD do not run", name)
         elif name in dialect.section and re.fullmatch(r"[\w-]*", value, re.ASCII):
             notes.own.add("DRBD", f"{name} {value}".strip())
             yield name, value
         elif name in UNFIT.split():
-            notes.left_out.add("Of DRBD's files", name)
+            notes.left_out.add("These options of DRBD are not copied", name)
         else:
-            notes.left_out.add(f"Options that DRBD {dialect.version} lacks", name)
+            notes.left_out.add(f"DRBD {dialect.version} lacks these options", name)
 
 
 def _fencing_handlers(
@@ -201,13 +206,16 @@ def _fencing_handlers(
         notes.own.add("DRBD", f"fence-peer {program}{arguments}{ending}")
         yield "fence-peer", f'"{SCRIPTS}/{program}{arguments}{ending}"'
     elif command and dialect is OF_9 and not installed_wrappers.is_called(site, link):
-        notes.replaced.add("The scripts of DRBD 9, for the fence-peer of", link.name)
+        notes.replaced.add(
+            "The scripts of DRBD 9 stand in for the fence-peer handler of", link.name
+        )
         yield "fence-peer", f'"{SCRIPTS}/{OF_9.scripts[0]}{ending}"'
         unfences = True
     elif command:
         if not installed_wrappers.copies(site, link):
             notes.replaced.add(
-                "The script of `quorate fence-peer`, for the fence-peer of", link.name
+                "The script of `quorate fence-peer` stands in for the fence-peer handler of",
+                link.name,
             )
         yield "fence-peer", f'"{installed_wrappers.PATH}{ending}"'
         is_known = installed_wrappers.is_called(site, link) or "crm-fence-peer" in command
@@ -215,10 +223,14 @@ def _fencing_handlers(
             notes.replaced.add("crm-unfence-peer.sh is added to lift that script's ban", link.name)
             unfences = True
     if command != path + arguments + ending:
-        notes.left_out.add("Further arguments and commands in the fence-peer handler of", link.name)
+        notes.left_out.add(
+            "Further arguments and commands are dropped from the fence-peer handler of", link.name
+        )
     if unfences:
         if link["after-resync-target"].value.split()[1:]:
-            notes.left_out.add("Further arguments and commands in after-resync-target", link.name)
+            notes.left_out.add(
+                "Further arguments and commands are dropped from after-resync-target of", link.name
+            )
         yield _unfence_handler(link, dialect)
 
 

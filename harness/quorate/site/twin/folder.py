@@ -19,6 +19,10 @@ from quorate.site.twin.own_vm import Entries, split_off_own_vms
 
 WRITTEN = ".quorate-twin"
 """Has the digest of each file that was written, and each limit as `KEY=VALUE`."""
+ABOUT_HEADINGS = """\
+A twin is your cluster as the lab builds it in VMs. Its tests prove what stands under "Your own".
+"Replaced" says what the lab has instead of your parts. No test covers what is "Left out".\
+"""
 ABOUT_PLAN = """\
 # The plan of a twin. The cluster is built from cib.xml, corosync.conf and drbd.res beside it.
 # Tests take their waits from the settings here.
@@ -34,7 +38,7 @@ ABOUT_LIMITS = """\
 
 def summary(twin: Made) -> str:
     """Return the README of `twin`: what is the user's own, what is replaced, what is left out."""
-    lines = [one_line(f"The twin of {twin.plan['twin']['of']}")]
+    lines = [one_line(f"The twin of {twin.plan['twin']['of']}"), ABOUT_HEADINGS]
     wrapper = textwrap.TextWrapper(100, "  ", "    ", break_on_hyphens=False)
     for heading, sentences in twin.sentences.items():
         lines += ["", heading, *(wrapper.fill(one_line(sentence)) for sentence in sentences)]

@@ -18,7 +18,7 @@ def links_of(site: Site, topology: Topology, notes: Notes) -> tuple[list[str], s
     uses.append(("lan", "the clients"))
     for link in LINKS:
         if users := [user for network, user in uses if network == link]:
-            notes.replaced.add("Networks", f"{link} for {' and '.join(users)}")
+            notes.replaced.add("The lab's networks are used", f"{link} for {' and '.join(users)}")
     networks = Networks(site)
     if networks.unresolved:
         text = "A network of its own is assumed for a ring, since no `hosts` file has its name"
@@ -26,7 +26,9 @@ def links_of(site: Site, topology: Topology, notes: Notes) -> tuple[list[str], s
     for device in fencing.devices(site):
         if network := networks.name_of(fence_device.address(device)):
             shared = f"Yours share the network of {_users_of_network(site, networks, network)}"
-            text = f"A network for the fence devices. {shared}; the twin cannot show a loss of both"
+            text = (
+                f"The fence devices have their own network. {shared}; no test shows a loss of both"
+            )
             notes.replaced.add(text, device.id)
     if networks.name_of(site.corosync.device["net"]["host"].value) not in ("", "lan"):
         notes.replaced.add("The quorum device leaves the network of a ring or of DRBD")
@@ -47,8 +49,10 @@ def _networks_of_rings(topology: Topology, notes: Notes) -> list[str]:
     """
     networks = [*dict.fromkeys(ring.network for ring in topology.rings)][:2]
     if len(networks) < len(topology.rings):
-        notes.left_out.add("A third ring, or a second one on the same network")
+        notes.left_out.add("The lab has no third ring, and no second one on the same network")
     if {*networks} - {*LINKS}:
-        notes.replaced.add("A ring shares the network of DRBD or the clients; yours has its own")
+        notes.replaced.add(
+            "A Corosync ring shares the network of DRBD or the clients; yours has its own"
+        )
     free = [link for link in LINKS if link not in networks]
     return [network if network in LINKS else free.pop(0) for network in networks]

@@ -108,13 +108,13 @@ def _sbd_keys(site: Site, notes: Notes) -> Raw:
     delays = [file["SBD_DELAY_START"] for file in sbd.settings(site)]
     delays_start = bool(delays) and all(delay and not delay.off for delay in delays)
     notes.replaced.add(
-        "The lab's SBD on the shared disk",
+        "SBD uses the lab's shared disk, with these settings",
         f"SBD_PACEMAKER={'yes' if watches_pacemaker else 'no'}",
         "an SBD_DELAY_START that outlasts the fencing" if delays_start else "SBD_DELAY_START=no",
     )
     for name in (name for file in sbd.settings(site) for name in file):
         if not re.fullmatch("SBD_(PACEMAKER|DELAY_START|DEVICE|WATCHDOG_(DEV|TIMEOUT))", name):
-            notes.left_out.add("Of SBD's settings", name)
+            notes.left_out.add("These settings of SBD are not copied", name)
     timeout_s = settings_of(site)["timings.kvm.stonith_timeout_s"]
     return {
         "twin": {"sbd_pacemaker": watches_pacemaker, "sbd_delay_start": delays_start},

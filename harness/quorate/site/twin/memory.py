@@ -22,7 +22,7 @@ ROOM_MIB, LEAST_ROOM_MIB = 384, 1024
 """The scaled memory of a node: at most so much for each VM, unless that is less than the second."""
 LEAST_VM_MIB, LEAST_NODE_MIB = 96, 384
 """What a plan accepts."""
-NO_SHORTAGE = "A lack of memory, which no test shows"
+NO_SHORTAGE = "No test shows a lack of memory"
 
 
 def most_vms(site: Site) -> int:
@@ -58,7 +58,7 @@ def sizes_of(site: Site, vms: Sequence[Workload], notes: Notes) -> dict[str, Any
             definition := site.definition_of(vm.owner)
         ) and definition.maximum_mib > definition.memory_mib:
             size = f"{name} has {definition.memory_mib} of {definition.maximum_mib} MiB"
-            notes.left_out.add("The memory that a balloon holds back", size)
+            notes.left_out.add("The memory that a balloon holds back is not counted", size)
     booted = {vm.id for vm in vms}
     unbooted = [guest for guest in site.guests if not (guest.id in booted or guest.is_stopped)]
     others = {guest.id: _real_mib(site, guest) for guest in unbooted}
@@ -67,7 +67,9 @@ def sizes_of(site: Site, vms: Sequence[Workload], notes: Notes) -> dict[str, Any
     if rooms:
         needs = f"the VMs have {sum([*sizes.values(), *others.values()])} MiB in all"
         notes.own.add("Memory", needs, *(f"{node} has {mib} MiB" for node, mib in rooms.items()))
-        notes.replaced.add(f"1/{scale} of all memory; each VM takes all of its part at its start")
+        notes.replaced.add(
+            f"Nodes and VMs have 1/{scale} of their memory, and each VM fills its part at its start"
+        )
         _note_headroom(site, [*rooms], [*sizes.values(), *others.values()], notes)
     rest = {"others_mib": others} if others and all(others.values()) else {}
     if rooms and others:
@@ -99,7 +101,7 @@ def _rooms_mib(site: Site, others: dict[str, int], notes: Notes) -> dict[str, in
     """Return the real memory of each data node. It is empty if no test can show a shortage."""
     rooms = {node: site.room_mib(node) for node in data_nodes(site)}
     if unknown := [node for node, mib in rooms.items() if mib < LEAST_NODE_MIB]:
-        notes.left_out.add(f"{NO_SHORTAGE} until `quorate collect` has read that of", *unknown)
+        notes.left_out.add(f"{NO_SHORTAGE} until `quorate collect` has read the RAM of", *unknown)
     elif unknown := [name for name, mib in others.items() if not mib or len(rooms) > 2]:
         notes.left_out.add(f"{NO_SHORTAGE} while these VMs are not booted", *unknown)
     return {} if unknown else rooms

@@ -52,7 +52,9 @@ def with_host_names(site: Site, notes: Notes) -> Site:
         host = re.sub(r"[^A-Za-z0-9.]+", "-", node).strip("-")
         if is_address or host in site.nodes or not re.fullmatch(NAMES["nodes"][0], host):
             host = f"lab-node{number}"
-        notes.replaced.add("A host name, for a node whose name is none", f"{host} ({node})")
+        notes.replaced.add(
+            "These nodes are renamed, because their names are no host names", f"{host} ({node})"
+        )
         sources = [
             _with_node_renamed(source, node, host, is_address=is_address) for source in sources
         ]

@@ -36,7 +36,7 @@ def agents_of(
     ip = str(plan.guests[name].address)
     params = {"ip": ip, "cidr_netmask": str(plan.networks["lan"].prefixlen)}
     if address := service.first("address"):
-        notes.replaced.add("An address of the lab", f"{ip} for {address.id}")
+        notes.replaced.add("Service addresses are those of the lab", f"{ip} for {address.id}")
         yield address.id, with_own_params(address, ADDRESS, params, notes)
     else:
         notes.replaced.add("An address is added, so that clients reach the service", name)
@@ -47,16 +47,22 @@ def agents_of(
         (workload.database, _database_agent(workload)),
     ):
         if server:
-            notes.replaced.add("Real servers with the lab's configuration and data", server.id)
+            notes.replaced.add(
+                "These servers are real, but have the lab's configuration and data", server.id
+            )
             yield server.id, with_own_params(server, *agent, notes)
     if not service.web:
         notes.replaced.add("A web page of the lab answers while the service runs", name)
     if page.needs.endswith(".state"):
         last = workload.owner
-        notes.replaced.add("Pacemaker's Dummy, which does nothing", f"{last.id} ({last.type})")
+        notes.replaced.add(
+            "Pacemaker's Dummy, which does nothing, stands in for", f"{last.id} ({last.type})"
+        )
         yield last.id, ("ocf:pacemaker:Dummy", {"state": page.needs})
     if not workload.storage:
-        notes.left_out.add("Writes, since the cluster moves no storage with the service", name)
+        notes.left_out.add(
+            "No test writes to these services, since the cluster moves no storage with them", name
+        )
 
 
 def _web_server_agent(name: str, server: str, ip: str) -> Agent:

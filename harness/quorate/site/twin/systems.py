@@ -33,7 +33,9 @@ def release_of(site: Site, notes: Notes) -> str:
             "The files name no version, so one is assumed on which crm-fence-peer.sh works; "
             "with Pacemaker 2.1.7 or later, add --profile debian-13"
         )
-    notes.left_out.add("Hardware, bonds, firewalls, other settings of the nodes, and all data")
+    notes.left_out.add(
+        "Your hardware, bonds, firewalls, other settings of the nodes, and data are not copied"
+    )
     return "bookworm" if is_old else "trixie"
 
 
@@ -57,7 +59,10 @@ def remedies_of(site: Site, notes: Notes) -> tuple[list[str], dict[str, Any]]:
     if unknown := [
         name for name, setting in SETTINGS.items() if setting.rule in node_settings.unknown(site)
     ]:
-        notes.replaced.add("Without `quorate collect`, Debian's default is assumed for", *unknown)
+        notes.replaced.add(
+            "Only `quorate collect` reads these settings of the nodes, so Debian's defaults apply",
+            *unknown,
+        )
     if settings["tcp_mtu_probing"]:
         notes.own.add("The nodes", f"tcp_mtu_probing {settings['tcp_mtu_probing']}")
         keys["twin"]["tcp_mtu_probing"] = min(2, settings["tcp_mtu_probing"])

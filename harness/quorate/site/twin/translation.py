@@ -81,7 +81,7 @@ def _note_unbooted(
 ) -> None:
     """Note the VMs that the lab cannot boot, and the replicas that no test writes to."""
     for name, why in unbootable.items():
-        notes.left_out.add(f"Not real, because {why.partition(';')[0]}", name)
+        notes.left_out.add(f"This is not booted, because {why.partition(';')[0]}", name)
     note_unused_replicas(site, [vm.replica for vm in vms if vm.replica], notes)
 
 

@@ -35,12 +35,18 @@ def versions_of(site: Site, notes: Notes) -> dict[str, str]:
             yours += [
                 f"yours is {line[1]}" for _, line in running.lines("kernels", r"running (\S+)")
             ]
-        notes.replaced.add("Debian's newest cloud kernel", *yours)
+        notes.replaced.add("The nodes run Debian's newest cloud kernel", *yours)
     if versions:
         listed = (f"{name} {version}".removesuffix(" *") for name, version in versions.items())
-        notes.own.add("These versions, if Debian has them; a run names the others", *listed)
+        notes.own.add(
+            "These versions are installed if Debian has them; a run names each that differs",
+            *listed,
+        )
     for other, packages in others:
         for name in (name for name in packages if packages[name] != versions.get(name)):
             differs = f"{name} {packages[name]}".removesuffix(" *")
-            notes.left_out.add(f"Other versions than on {node}", f"{differs} on {other}")
+            notes.left_out.add(
+                f"All nodes get the versions of {node}, so these are not tested",
+                f"{differs} on {other}",
+            )
     return versions

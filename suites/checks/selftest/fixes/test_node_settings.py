@@ -71,7 +71,7 @@ def test_a_twin_with_drbds_script_has_no_wrapper_and_one_with_a_stand_in_says_so
     assert _wrappers(twin_of(tmp_path / "stock")[1]) == {}
     _, plan = twin_of(tmp_path / "own", "drbd.res | /usr/lib/drbd/crm-fence-peer.sh | /opt/mine")
     assert {*_wrappers(plan)} == {"east", "west"}
-    assert "Your own fence-peer handler, which does not run in the twin" in reported(plan)
+    assert "Your own fence-peer handler does not run in the twin" in reported(plan)
 
 
 @pytest.mark.parametrize(("delay_s", "limit_s"), [(12, 70), (62, 112)])

@@ -67,7 +67,7 @@ def test_a_twin_says_that_its_nodes_memory_is_unknown_until_a_setting_states_it(
     plan = load(twin, settings=["guests.mail.memory_mib=900000"])
     assert Sizes(plan).unknown == ["east", "west"]
     assert {Sizes(plan).vm_mib(vm) for vm in plan.vms} == {128}
-    assert "A lack of memory, which no test shows until" in " ".join(plan.twin.left_out)
+    assert "No test shows a lack of memory until" in " ".join(plan.twin.left_out)
     stated = [f"nodes.{node}.memory_mib=32768" for node in ("east", "west")]
     assert spare_mib(load(twin, settings=stated)) < 0
 

@@ -84,7 +84,7 @@ def test_the_list_is_one_screen_and_its_minutes_give_a_weekly_turn(quorate, monk
     def listed(minutes):
         done = quorate("night", f"--minutes={minutes}", "--collect-only", "--set=clock_rate=0.5")
         assert len(done.out.splitlines()) <= 24
-        return done.out, int(re.search(r"has its turn: in (\d+) night", done.out)[1])
+        return done.out, int(re.search(r"It takes (\d+) night", done.out)[1])
 
     monkeypatch.setenv("QUORATE_LAB_DIR", str(Path("labs").absolute()))
     screen, nights = listed(180)

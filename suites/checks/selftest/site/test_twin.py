@@ -84,7 +84,7 @@ KEPT = {
     "third node": (["THIRD"], "role: arbitrator"),
     "quorum device": (["QDEVICE"], "host: 10.77.2.13"),
     "watchdog": (["WATCHDOG"], 'pcmk_delay_base" value="70s"'),
-    "DRBD 9": (["DRBD_9", "TIEBREAKER"], "Options that DRBD 8.4 lacks: quorum"),
+    "DRBD 9": (["DRBD_9", "TIEBREAKER"], "DRBD 8.4 lacks these options: quorum"),
     "DRBD 8.3": (["drbd.res | c-min-rate 30M | no-md-flushes"], "md-flushes no;"),
     "old Pacemaker": (["crm.txt | | property dc-version=2.0.5"], "release: bookworm"),
     "hidden error": (["corosync.conf | 100.12 | 100.11"], "check`: nodes-share-address"),

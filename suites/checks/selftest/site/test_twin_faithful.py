@@ -83,21 +83,21 @@ def twin(tmp_path_factory):
     ("site", "pattern"),
     [
         ("healed", "on no DRBD.*: /dev/sdb1 of mail"),
-        ("healed", "Further disks, which no resource moves.*: /local/swap.img"),
+        ("healed", "It lacks these, which no resource moves.*: /local/swap.img"),
         ("healed", "asynchronous DRBD.*: logs"),
         ("healed", "lacks these findings.*fence-plug-by-name"),
         ("healed", "lacks these findings.*service-competes"),
-        ("healed", "Parameters: retry_on of fence-west"),
-        ("healed", "commands in the fence-peer handler of: mail"),
+        ("healed", "parameters are not copied: retry_on of fence-west"),
+        ("healed", "commands are dropped from the fence-peer handler of: mail"),
         ("healed", "backplane for ring 0 and DRBD"),
         (
             "healed",
-            "Yours share the network of ring 1; the twin cannot show a loss of both.*fence-west",
+            "Yours share the network of ring 1; no test shows a loss of both.*fence-west",
         ),
         ("healed", "name no version"),
         ("old", r"ko-count 7 \(8.3: 0\)"),
         ("uncertain", "adds these findings.*split-brain-unnoticed"),
-        ("uncertain", r"forecast for a power cut of east: tape on west \(yours: down\)"),
+        ("uncertain", r"your cluster after a power cut of east: tape on west \(yours: down\)"),
     ],
 )
 def test_report_names_the_change(twin, site, pattern):

@@ -61,7 +61,7 @@ def test_database_gets_the_shared_disk_and_an_address(tmp_path):
     assert [guest.services for guest in plan.guests.values()] == [("http",), ("postgresql",)]
     assert "postgresql" in plan.packages["data"]
     assert shared_disk.COMPONENT in load_stack(plan.stack)
-    assert "would not fail over: /dev/mapper/san of lun" in reported(plan)
+    assert "does not fail over: /dev/mapper/san of lun" in reported(plan)
 
 
 @pytest.mark.parametrize(("crm", "kind"), [(MOUNTED, "resource"), (RAW, "vm")], ids=["fs", "raw"])
@@ -85,7 +85,7 @@ def test_address_without_a_colocation_stays_free_to_leave_its_server(tmp_path):
 
     assert [*plan.guests] == ["site"]
     assert "rsc_colocation" not in made.files["cib.xml"]
-    assert "to chance whether all starts" in reported(plan)
+    assert "to chance whether all resources start" in reported(plan)
 
 
 def test_third_replica_is_named_and_banned(tmp_path):

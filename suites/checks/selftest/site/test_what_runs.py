@@ -143,7 +143,7 @@ def test_a_twin_leaves_out_a_rule_on_an_attribute_in_the_status(tmp_path, setter
     site = Site(find(edited(tmp_path / "text", f"crm.txt | | {RULE_ON_PATH}\\n{setter}")))
     root = with_status(site, {"path": "up"})
     _, plan = twin_of(tmp_path, f"cib.xml | | {root}")
-    assert "Rules on attributes that nothing sets in the lab: path" in reported(plan)
+    assert "because nothing sets them in the lab: path" in reported(plan)
 
 
 RULE_ON_PATH = "primitive check ocf:own:check\\nlocation on-path mail rule -inf: not_defined path"
