@@ -17,6 +17,7 @@ Example:
             probe.wait_until_answered()
 """
 
+lazy import quorate.lab_time as lab_time  # noqa: F401  # a module, so `import *` leaves it out
 lazy from quorate.cluster.cluster import Cluster
 lazy from quorate.cluster.conditions import (
     Condition,

@@ -70,3 +70,23 @@ def test_limits_can_hold_from_now(lab, plan):
     probe.require(limits)
     probe.require(limits, from_now=True)
     assert [one.from_now for one in timeline.of(OutageObjective)] == [False, False, True, True]
+
+
+def test_each_name_of_the_manual_works_as_it_is_written(lab, plan):
+    answer(lab)
+    cluster = quorate.Cluster(lab, Timeline())
+    probe = quorate.GuestClient(plan.guests["web"], Timeline(), patience=lab.timings.patience)
+    known = {"q": quorate, "cluster": cluster, "probe": probe, "objectives": load()}
+    known |= {"as_installed": Installation(lab, Timeline())}
+    page = (CHECKOUT / "docs/own-suite.md").read_text()
+    chains = re.findall(rf"(?<![\w./#-])({'|'.join(known)})\.(?!md|yml)(\w+(?:\.\w+)*)", page)
+    assert {("q", "lab_time.machine_s"), ("cluster", "topology.guests")} <= {*chains}
+    for first, rest in chains:
+        attrgetter(rest)(known[first])
+    assert re.findall(r"`@?(?:lab_time|quorate)\.\w+", page) == []
+    assert [name for name in quorate.__all__ if f"`{name}`" in page] == []
+
+
+def test_the_clock_of_the_lab_needs_no_import_of_its_own():
+    code = "import quorate as q; assert q.lab_time.machine_s(5) == 5; from quorate import lab_time"
+    subprocess.run([sys.executable, "-c", code], check=True, cwd=CHECKOUT)
