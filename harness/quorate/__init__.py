@@ -17,7 +17,8 @@ Example:
             probe.wait_until_answered()
 """
 
-lazy import quorate.lab_time as lab_time  # noqa: F401  # a module, so `import *` leaves it out
+from typing import TYPE_CHECKING
+
 lazy from quorate.cluster.cluster import Cluster
 lazy from quorate.cluster.conditions import (
     Condition,
@@ -89,6 +90,9 @@ lazy from quorate.services.connection import RefusedError
 lazy from quorate.services.guest_service import GuestService
 lazy from quorate.trial.outcome import Outcome
 lazy from quorate.waiting import Timeout, wait_until
+
+if not TYPE_CHECKING:  # mypy knows the module, and would take this name for a private one
+    lazy import quorate.lab_time as lab_time  # noqa: F401
 
 __all__ = [
     "AlteredFile",
