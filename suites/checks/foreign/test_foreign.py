@@ -113,17 +113,6 @@ def test_a_user_checks_from_a_checkout(run, root):
     assert "type the same with sudo" in run("cd ~/own; make failover", 2, as_user=True)
 
 
-def test_the_python_of_a_system_is_refused_before_the_build(run, root):
-    """Given a Python in /usr/local, which the tree hides, then one line says how to get another."""
-    shutil.copytree(
-        root / "opt/python", root / "usr/local.new", symlinks=True, copy_function=os.link
-    )
-    swap = "mv /usr/local /usr/local.old; mv /usr/local.new /usr/local"
-    said = run(f"{swap}; trap 'rm -r /usr/local; mv /usr/local.old /usr/local' EXIT; make ready", 2)
-    assert "cannot run the system's own Python; get a Python with `uv python install" in said
-    assert not [*(root / foreign.PROJECT).glob(".lab/debian.*/*")]
-
-
 def test_a_bad_signature_is_refused(run, root):
     """Given a mirror that has changed one word of Debian's list, then nothing is unpacked."""
     with urllib.request.urlopen(f"{archive.mirror()}/dists/trixie/InRelease") as answer:
@@ -210,6 +199,18 @@ def test_the_light_installation_gets_the_rest_in_the_tree(run):
     assert "in the Debian tree: all " in said
     assert "test_my_guest_survives_a_power_cut" in said
     assert "installing" not in said
+
+
+def test_the_tree_takes_a_python_in_usr_local(run, root):
+    """Given a Python in a folder that the tree hides, then a copy runs with the tree's libc."""
+    shutil.copytree(
+        root / "opt/python", root / "usr/local.new", symlinks=True, copy_function=os.link
+    )
+    swap = "mv /usr/local /usr/local.old; mv /usr/local.new /usr/local"
+    back = "trap 'rm -r /usr/local; mv /usr/local.old /usr/local' EXIT"
+    show = "import libvirt, os, ssl, sys; print(sys.base_prefix, os.confstr('CS_GNU_LIBC_VERSION'))"
+    said = run(f'{swap}; {back}; rm -r .venv; make ready; .venv/bin/python -c "{show}"')
+    assert said.endswith("/usr/local glibc 2.41\n")
 
 
 def test_make_clean_removes_the_tree(run, root):

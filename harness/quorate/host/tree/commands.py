@@ -6,8 +6,8 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from .common import FOLDER, HERE, MARK, OWN_PYTHON, TreeError, alone, inside, say
-lazy from . import door
+from .common import FOLDER, HERE, MARK, TreeError, alone, inside, say
+lazy from . import door, system_python
 lazy from .build import build
 lazy from .entry import run_in, sealed
 
@@ -56,10 +56,13 @@ def install(tree: Path, lists: Sequence[Path]) -> None:
     Raises:
         TreeError: either failed, or this Python cannot run in a tree.
     """
-    if sys.base_prefix in ("/usr", "/usr/local"):  # the tree has these folders for itself
-        raise TreeError(f"the Debian tree cannot run the system's own Python; {OWN_PYTHON}")
+    lacks_python = system_python.is_in_use() and not system_python.is_copied(tree)
+    if lacks_python:
+        system_python.require_whole()
     if not inside(tree, MARK).exists():
         build(tree)
+    if lacks_python:
+        system_python.copy_into(tree)
     script = (HERE.parent / "install.sh").read_text()
     for listed in map(Path.resolve, lists):
         command = [

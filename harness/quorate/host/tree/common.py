@@ -17,9 +17,13 @@ MARK = Path("/etc/quorate-tree")
 HOST = Path("/host")
 """The machine's own root folder, as the tree sees it."""
 HERE = Path(__file__).resolve().parent
-PYTHON = Path(sys.base_prefix, "bin/python3")
-"""This Python outside of each virtual environment, since that may be removed."""
-OWN_PYTHON = "get a Python with `uv python install 3.15`, and name it in PYTHON or `pipx --python`"
+PYTHON = Path(sys.base_prefix, f"bin/python3.{sys.version_info.minor}")
+"""This Python outside of each virtual environment, since that may be removed. A system's `python3`
+may be another release."""
+OWN_PYTHON = (
+    "get a Python with `uv python install 3.15`, "
+    "and name it in PYTHON or after `uv tool install --python`"
+)
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 EVERY_S = 10
 """Time between two lines of progress where a line cannot be overwritten."""

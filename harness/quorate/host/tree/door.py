@@ -48,9 +48,16 @@ def make(tree: Path, venv: Path) -> None:
 
 def connect(tree: Path, venv: Path) -> None:
     """Replace the python3 of `venv` by a script that runs the original Python inside `tree`."""
-    [home] = re.findall(r"(?m)^home = (.*)", (venv / "pyvenv.cfg").read_text())
-    door = DOOR.format(command=shlex.join(_entering_command(Path(home, "python3"), tree, venv)))
+    settings = (venv / "pyvenv.cfg").read_text()
+    [home] = re.findall(r"(?m)^home = (.*)", settings)
+    [release] = re.findall(r"(?m)^version = (\d+\.\d+)", settings)
+    python = Path(home, f"python{release}")
+    door = DOOR.format(command=shlex.join(_entering_command(python, tree, venv)))
     replace(venv / "bin/python3", os.fsencode(door), 0o755)
+    for link in (venv / "bin/python", venv / "bin" / python.name):
+        if link.readlink() != Path("python3"):
+            link.unlink()
+            link.symlink_to("python3")
     replace(venv / NOTE, bytes(tree))
 
 
