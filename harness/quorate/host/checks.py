@@ -6,6 +6,7 @@ failed import.
 
 import importlib.util
 import os
+import shlex
 import shutil
 import subprocess
 from collections.abc import Iterable
@@ -21,6 +22,9 @@ from quorate.lab import reject_rule
 from quorate.lab.vagrant_plugin import PLUGIN, users_plugin
 from quorate.plan.load import check_memory, load
 from quorate.plan.sizes import Sizes
+
+INSTALL = Path(__file__).with_name("install.sh")
+"""Unlike a plain apt-get, it starts and enables no service, such as libvirtd."""
 
 
 class Verdict(StrEnum):
@@ -58,15 +62,13 @@ def packages(listed: str) -> Requirement:
     if not missing:
         return Requirement("host packages", Verdict.OK, f"all {len(needed)} are there")
     other_way = _vagrant_without_apt() if {"vagrant", PLUGIN} & {*missing} else ""
-    from_apt = " ".join(name for name in missing if not (other_way and "vagrant" in name))
-    steps = [f"missing: {' '.join(missing)}", from_apt and f"run `apt-get install {from_apt}`"]
-    detail = "; ".join(filter(None, (*steps, other_way)))
-    return Requirement("host packages", Verdict.LACKING, detail)
+    way_out = other_way or f"to install them with apt, type `sh {shlex.quote(str(INSTALL))}`"
+    return Requirement("host packages", Verdict.LACKING, f"missing: {' '.join(missing)}; {way_out}")
 
 
 def _vagrant_without_apt() -> str:
     """Return how to get Vagrant or its plugin, as install.sh says it; "" if apt has both."""
-    command = ["sh", str(Path(__file__).with_name("install.sh")), "--vagrant"]
+    command = ["sh", str(INSTALL), "--vagrant"]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     return done.stderr.strip().removeprefix("quorate: ")
 
@@ -75,7 +77,8 @@ def modules(names: Iterable[str]) -> Requirement:
     """Check that the Python modules `names` are installed."""
     missing = [name for name in names if importlib.util.find_spec(name) is None]
     if missing:
-        detail = f"missing: {', '.join(missing)}; run `pip install .` or, in a checkout, `make up`"
+        way_out = "install Quorate again, as docs/first-run.md says; in a checkout, type `make up`"
+        detail = f"missing: {', '.join(missing)}; {way_out}"
         return Requirement("Python modules", Verdict.LACKING, detail)
     return Requirement("Python modules", Verdict.OK, "all are there")
 

@@ -26,7 +26,7 @@ def test_a_missing_package_is_named_with_the_line_that_brings_it(tmp_path):
     )
     found = checks.packages(listed)
     assert found.verdict is Verdict.LACKING
-    assert found.detail == "missing: file x; run `apt-get install file x`"
+    assert found.detail == f"missing: file x; to install them with apt, type `sh {checks.INSTALL}`"
 
 
 def test_vagrant_is_not_sought_in_an_apt_that_lacks_it(tmp_path, monkeypatch):
@@ -34,7 +34,7 @@ def test_vagrant_is_not_sought_in_an_apt_that_lacks_it(tmp_path, monkeypatch):
     (tmp_path / "apt-get").symlink_to("/bin/false")
     monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
     detail = checks.packages("no-such-x x\nno-such-y vagrant").detail
-    assert "`apt-get install x`" in detail
+    assert detail.startswith("missing: x vagrant; apt has no Vagrant")
     assert "QUORATE_TREE=yes" in detail
 
 
