@@ -26,7 +26,7 @@ AS_ROOT = (
     f"type the same with `{_sudo_with_variables()}` before it, "
     f"and {sys.prefix}/bin/quorate for `quorate`"
 )
-"""sudo has a PATH of its own, without the folders of pipx and of a virtual environment. Debian's
+"""sudo has a PATH of its own, without the folders of uv and of a virtual environment. Debian's
 sudo-rs ignores `--preserve-env`, so that is only for what no list of processes may show."""
 
 

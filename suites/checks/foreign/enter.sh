@@ -9,8 +9,13 @@ case $1 in --userspec=*) user=$1 home=/home/ada && shift ;; *) user=--userspec=0
 mount --bind "$root" "$root"
 for folder in dev proc sys; do mount --rbind "/$folder" "$root/$folder"; done
 mount -t tmpfs tmpfs "$root/run"
+mkdir "$root/run/lock"
 cd "$root"
-pivot_root . mnt
-/usr/bin/python3 -ISBc 'import ctypes; assert not ctypes.CDLL(None).umount2(b"/mnt", 2)' # it has no umount
-exec chroot "$user" / env -i PATH=/usr/local/bin:/usr/bin:/usr/sbin:/bin:/sbin:/opt/python/bin HOME=$home \
+# One process does both steps, because the root folder may have no program that unmounts.
+pivot='import ctypes, os, sys
+libc = ctypes.CDLL(None)
+assert not libc.pivot_root(b".", b"mnt") and not libc.umount2(b"/mnt", 2)
+os.execv("/usr/sbin/chroot", ["chroot", *sys.argv[1:]])'
+exec python3 -ISBc "$pivot" "$user" / \
+    env -i PATH=/usr/local/bin:/usr/bin:/usr/sbin:/bin:/sbin:/opt/python/bin HOME=$home \
     LANG=en_US.UTF-8 $(env | grep -iE '^((https?|no)_proxy|QUORATE_MIRROR|PIP_INDEX_URL)=') "$@"

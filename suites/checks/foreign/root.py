@@ -9,6 +9,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from quorate.host.tree.archive import mirror
 from quorate.lab.images.debian import OWN_NAMESPACES
 from quorate.paths import CHECKOUT
 
@@ -28,8 +29,9 @@ AUTHORITIES = "etc/ssl/certs/ca-certificates.crt"
 def build(root: Path) -> None:
     """Build the root file system, with a user and this machine's way to the network."""
     options = ("--quiet", "--variant=essential", f"--include={PACKAGES}")
-    mirror = os.environ.get("QUORATE_MIRROR", "http://deb.debian.org/debian")
-    subprocess.run([*OWN_NAMESPACES, "mmdebstrap", *options, "bullseye", root, mirror], check=True)
+    subprocess.run(
+        [*OWN_NAMESPACES, "mmdebstrap", *options, "bullseye", root, mirror()], check=True
+    )
     strip(root)
 
 
@@ -38,7 +40,13 @@ def strip(root: Path) -> None:
     for path in [path for pattern in OF_DEBIAN for path in root.glob(pattern)]:
         shutil.rmtree(path) if path.is_dir() and not path.is_symlink() else path.unlink()
     (root / "etc/os-release").write_text('ID=other\nVERSION_ID="9"\nPRETTY_NAME="Other Linux 9"\n')
-    for name in ("etc/resolv.conf", "etc/hosts", AUTHORITIES):
+    shutil.copyfile(Path("/", AUTHORITIES), root / AUTHORITIES)
+    add_network_and_user(root)
+
+
+def add_network_and_user(root: Path) -> None:
+    """Give `root` the name servers of this machine, and the account of `USER`."""
+    for name in ("etc/resolv.conf", "etc/hosts"):
         shutil.copyfile(Path("/", name), root / name)
     with (root / "etc/passwd").open("a") as accounts:
         accounts.write("ada:x:1000:1000::/home/ada:/bin/sh\n")
