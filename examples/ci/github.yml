@@ -1,5 +1,5 @@
 # As .github/workflows/failover.yml of your project. Set the repository's variable QUORATE_SOURCE
-# to what pipx shall install: a wheel in the project, or git+URL@TAG.
+# to what uv shall install: a wheel in the project, or git+URL@TAG.
 # To accept a run, start the job by hand with `RUN: your reason`, and commit its accepted-risks.yml.
 # The history is lost with its cache, which GitHub deletes after 7 days without a run.
 # A hosted runner cannot reach your nodes, so commit the twin. Check an edit with actionlint.
@@ -27,30 +27,33 @@ env:
 
 jobs:
   night:
-    runs-on: ubuntu-24.04 # its Python must run with the C library of Debian 13
+    runs-on: ubuntu-26.04
     timeout-minutes: 220 # at most 360 on a hosted runner
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       # A cache cannot be changed. So each run stores a new one, and the next takes the newest.
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         id: history
         with:
           path: reports
           key: reports-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: reports-
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         with: {path: .lab/images, key: images-none, restore-keys: images-}
-      - uses: actions/setup-python@v6
-        with: {python-version: "3.15"}
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with: {node-version: "26"}
       - name: Install Quorate
         run: |
-          sudo apt-get update
-          sudo apt-get install --yes pipx gcc pkg-config libvirt-dev
-          sudo PIPX_HOME=/opt/pipx PIPX_BIN_DIR=/usr/local/bin \
-            pipx install --python "$(command -v python3.15)" --force \
-            "${QUORATE_SOURCE:?set this variable of the repository}"
+          : "${QUORATE_SOURCE:?set this variable of the repository}"
+          sudo env QUORATE_SOURCE="$QUORATE_SOURCE" sh -ec '
+            apt-get update
+            apt-get install --yes --no-install-recommends ca-certificates git make python3-venv gcc libc6-dev pkg-config libvirt-dev
+            python3 -m venv /opt/uv
+            /opt/uv/bin/pip install --upgrade uv
+            export XDG_DATA_HOME=/opt XDG_BIN_HOME=/usr/local/bin
+            /opt/uv/bin/uv python install 3.15
+            /opt/uv/bin/uv tool install --python 3.15 --reinstall --with-executables-from pytest "$QUORATE_SOURCE"
+          '
       - name: Test
         timeout-minutes: 200 # the next steps still run
         # sudo drops variables, and its options for that differ by version.
@@ -70,16 +73,16 @@ jobs:
           [ ! -f results/night/night.txt ] || sed 's/^/    /' results/night/night.txt >>"$GITHUB_STEP_SUMMARY"
       - run: examples/ci/allure results/night/night-allure
         if: always() && hashFiles('results/night/night-allure/*.json') != ''
-      - uses: actions/cache/save@v5
+      - uses: actions/cache/save@v6
         if: always() && steps.history.outcome == 'success'
         with:
           path: reports
           key: ${{ steps.history.outputs.cache-primary-key }}
-      - uses: actions/cache/save@v5 # it stores nothing if these images have a cache
+      - uses: actions/cache/save@v6 # it stores nothing if these images have a cache
         if: always()
         with:
           path: .lab/images
           key: images-${{ steps.end.outputs.images }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always() && !inputs.accept
         with: {name: results, path: results, retention-days: 14}

@@ -1,6 +1,6 @@
 # As .gitlab-ci.yml of your project, started by a schedule. The runner must be privileged.
 # It needs GitLab 17.11 or later.
-# Set the CI/CD variable QUORATE_SOURCE to what pipx shall install: a wheel in the project, or git+URL@TAG.
+# Set the CI/CD variable QUORATE_SOURCE to what uv shall install: a wheel in the project, or git+URL@TAG.
 # To accept a run, start the job by hand with `RUN: your reason`, and commit its accepted-risks.yml.
 # The history is lost with its cache, which GitLab.com deletes after 14 days without a run.
 # A hosted runner cannot reach your nodes, so commit the twin.
@@ -25,7 +25,7 @@ variables:
   QUORATE_TREE: "yes"
 
 night:
-  image: python:3.15-trixie
+  image: debian:trixie
   resource_group: night # each run continues the history of the last one
   timeout: 80m
   variables:
@@ -34,10 +34,19 @@ night:
     - {key: reports, paths: [reports], when: always}
     - {key: images, paths: [.lab/images], when: always}
   before_script:
-    - apt-get update
-    - apt-get install --yes pipx gcc pkg-config libvirt-dev
-    - apt-get install --yes --no-install-recommends git gpgv openssh-client
-    - PIPX_HOME=/opt/pipx PIPX_BIN_DIR=/usr/local/bin pipx install --python python3.15 "${QUORATE_SOURCE:?set this CI/CD variable}"
+    - |
+      (
+        set -e
+        : "${QUORATE_SOURCE:?set this CI/CD variable}"
+        apt-get update
+        apt-get install --yes --no-install-recommends ca-certificates git make python3-venv gcc libc6-dev pkg-config libvirt-dev
+        apt-get install --yes --no-install-recommends gpgv openssh-client
+        python3 -m venv /opt/uv
+        /opt/uv/bin/pip install --upgrade uv
+        export XDG_DATA_HOME=/opt XDG_BIN_HOME=/usr/local/bin
+        /opt/uv/bin/uv python install 3.15
+        /opt/uv/bin/uv tool install --python 3.15 --reinstall --with-executables-from pytest "$QUORATE_SOURCE"
+      )
   script:
     - examples/ci/night
   after_script:
