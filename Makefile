@@ -100,7 +100,7 @@ servers: ready ### each service's client against its real server on loopback (ro
 migration: tools ### each way of migration between two real libvirtd (root, no lab)
 pages: page-libraries ### open each kind of page in Chromium, which must be installed
 installed: ready ### install Quorate with pip, and run a suite outside this checkout
-foreign: ready ### install and use Quorate on a Linux without apt and compiler (root, 10 minutes, no lab)
+foreign: ready ### install and use Quorate on bare Debians, and on a Linux without apt (root, half an hour, no lab)
 
 # Each of these runs the slow tests in its folder of suites/checks.
 FOLDERS := forecast existing testbed advice servers migration pages installed foreign

@@ -99,6 +99,13 @@ def test_the_block_also_upgrades(root, block):
     assert bare.run(root, "quorate --version").split()[-1] == "99"
 
 
+def test_a_checkout_finds_a_python_that_only_uv_knows(root):
+    """Given uv's Python outside the PATH, when the Makefile asks for a Python, then it gets that."""
+    without_link = "PATH=/opt/uv/bin:/usr/bin XDG_DATA_HOME=/opt"
+    python = f"sh /{foreign.PROJECT}/harness/quorate/host/python.sh"
+    assert bare.run(root, f"{without_link} {python} --version").startswith("Python 3.15.")
+
+
 def test_a_checkout_finds_the_blocks_python(root):
     """Given the installation, when `make check` is typed in a clone, then it needs no more."""
     check = "make check FILES=examples/cluster-with-mistakes ARGS=--fail-on=never"

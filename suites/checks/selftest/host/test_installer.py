@@ -5,7 +5,7 @@ import re
 import pytest
 from quorate.paths import CHECKOUT
 
-from suites.checks.selftest.manual import PAGES, sample
+from suites.checks.selftest.manual import PAGES, assert_is_excerpt, sample
 
 
 def installing_lines(text):
@@ -23,3 +23,8 @@ def test_each_recipe_installs_with_the_lines_of_the_manuals_block(recipe):
 def test_the_manual_names_no_other_installer():
     pages = (page for page in PAGES if page.name != "CHANGELOG.md")
     assert [page.name for page in pages if "pipx" in page.read_text("utf-8")] == []
+
+
+def test_the_readme_shows_the_real_output_of_its_first_command(quorate, monkeypatch):
+    monkeypatch.chdir(CHECKOUT)
+    assert_is_excerpt(sample("first-check"), quorate("check", "examples/cluster-with-mistakes").out)
