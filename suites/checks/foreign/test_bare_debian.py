@@ -65,8 +65,9 @@ def test_the_block_ends_with_a_check_of_the_example(root, block, capsys):
     python = "a download" if bare.may_download_python() else f"a copy of {sys.base_prefix}"
     with capsys.disabled():
         print(f"\nThe block took {took}. Its Python is {python}.")
-    assert FINDING in said
-    assert "is not installed" not in said
+    _, _, of_check = said.partition("Cluster example")
+    assert FINDING in of_check
+    assert "is not installed" not in of_check
     assert not {"corosync.service", "pacemaker.service"} & enabled_services(root)
 
 
@@ -100,7 +101,7 @@ def test_the_block_also_upgrades(root, block):
 
 
 def test_a_checkout_finds_a_python_that_only_uv_knows(root):
-    """Given uv's Python outside the PATH, when the Makefile asks for a Python, then it gets that."""
+    """Given uv's Python outside the PATH, when make asks for a Python, then it gets that one."""
     without_link = "PATH=/opt/uv/bin:/usr/bin XDG_DATA_HOME=/opt"
     python = f"sh /{foreign.PROJECT}/harness/quorate/host/python.sh"
     assert bare.run(root, f"{without_link} {python} --version").startswith("Python 3.15.")

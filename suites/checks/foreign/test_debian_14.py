@@ -52,7 +52,7 @@ def test_the_tree_takes_the_python_of_the_system(root):
 @pytest.mark.parametrize("as_user", [False, True])
 def test_that_python_loads_its_own_libraries_and_the_trees(root, as_user):
     """Given the copy, whose libraries are newer, then it also runs Debian 13's libvirt."""
-    lines = f"{IN_CHECKOUT}; .venv/bin/python - <<'END'{USES_LIBRARIES}END"
+    lines = f"{IN_CHECKOUT}; .venv/bin/python -u - <<'END'{USES_LIBRARIES}END"
     address, domains, _, libvirt, debian, prefix = bare.run(root, lines, as_user=as_user).split()
     assert (address, domains, prefix) == ("127.0.0.1", "[1]", "/usr")
     assert (libvirt[:2], debian[:3]) == ("11", "13.")
