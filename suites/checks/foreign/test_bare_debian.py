@@ -82,7 +82,8 @@ def test_a_user_has_quorate_and_pytest(root):
 
 def test_the_doctors_command_completes_the_lab(root):
     """Given root's project, when he types what `doctor` prints, then the lab lacks nothing."""
-    said = bare.run(root, "quorate init project && cd project && quorate doctor", Exit.FAILED)
+    bare.run(root, "quorate init project")
+    said = bare.run(root, "cd project; quorate doctor --json", Exit.FAILED)
     [install] = re.findall(r"type `(sh .*?)`", said)
     bare.run(root, install)
     assert not {"libvirtd.service", "fence_virtd.service"} & enabled_services(root)
