@@ -128,8 +128,8 @@ def limitations(choice: Choice, concerns: Concerns) -> Iterator[str]:
         yield f"More --minutes would add up to {tests}; -v names them."
     if concerns.blind:
         yield (
-            f"The choice of tests is blind for {named(concerns.blind)}: Quorate cannot tell what "
-            "that concerns. Tests that you name after -- replace this choice."
+            f"Quorate cannot tell which tests matter for {named(concerns.blind)}, so it has chosen "
+            "general ones. To choose them yourself, name them after --."
         )
 
 

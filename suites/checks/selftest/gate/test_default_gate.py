@@ -178,7 +178,7 @@ def test_a_script_changes_the_copy_of_each_node(quorate):
 def test_the_choice_for_a_package_is_blind(quorate):
     Path("kernel.yml").write_text("title: t\nupgrade: [linux-image-amd64=6.1.140-1]\n")
     done = quorate("gate", "kernel.yml", "--against", "today", "--collect-only")
-    assert "blind for packages (linux-image-amd64=6.1.140-1)" in done.out
+    assert "tests matter for packages (linux-image-amd64=6.1.140-1)" in done.out
     assert len(re.findall("a power cut of each node.*; decides", done.out)) == 2
 
 
