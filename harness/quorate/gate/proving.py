@@ -208,8 +208,10 @@ def _rules_broken_for(result: StoredResult) -> list[str]:
 def _why_not_proved(test: str, causes: Sequence[str], results: Results) -> str:
     """Return what `test` showed on the old twin, where it did not fail for the claimed rule."""
     before = results.valid(Side.UNCHANGED, test)
+    if not results.of_test(Side.UNCHANGED, test):
+        return "passes; it has not run without the fix yet"
     if not before:
-        return "passes; it has no valid run without the fix"
+        return "passes; without the fix, it was invalid or skipped"
     if results.failures(Side.UNCHANGED, test):
         cause = causes[0] if causes else "another cause"
         return f"passes; without the fixes, it failed for {cause}"

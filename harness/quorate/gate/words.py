@@ -82,8 +82,11 @@ def _time_of(
     if not runs:
         return "no time" if any(run.chosen_test == test for run in missing) else "nothing to run"
     time = f"{minutes(durations.of_tests(runs))} min"
-    if len({run.side for run in runs}) == len(Side):
+    sides = {run.side for run in runs}
+    if len(sides) == len(Side):
         return f"{time} for {len(runs)} runs, with and without the change"
+    if sides == {Side.UNCHANGED} and test != STEPS:
+        return f"{time}, only without the change"
     return f"{time} for {len(runs)} runs" if len(runs) > 1 else time
 
 
