@@ -40,6 +40,15 @@ def never_recovered(judged: Judgement) -> bool:
     return bool(judged.reads) and is_unended
 
 
+def _end_at_same_wait(runs: Sequence[Judgement]) -> bool:
+    """Return whether all `runs` have failed at one wait, with the same parts of it missing."""
+    waits = {
+        next((breach.detail for breach in run.breaches if breach.finding.is_of("expected")), "")
+        for run in runs
+    }
+    return len(waits) == 1 and "" not in waits
+
+
 class BothSides:
     """The valid runs of a test before and after a change."""
 
@@ -48,7 +57,10 @@ class BothSides:
     ) -> None:
         """Read the promises of each run. With `by_share`, breaking more often is worse too."""
         self.test, self.before, self.after, self._by_share = test, before, after, by_share
-        self.old, self.new = [*map(Promises, before)], [*map(Promises, after)]
+        self._are_cut_off_alike = _end_at_same_wait([*before, *after])
+        """Then it is chance which outages were over when the test ended."""
+        self.old = [Promises(run) for run in before]
+        self.new = [Promises(run, is_cut_off=self._are_cut_off_alike) for run in after]
         self.timed = [run for run in self.new if runs_with_shared_rate([run.judged], before)]
         """The runs after the change whose clock rate a run before it has too."""
         self._runs = min(len(before), len(after))
@@ -83,7 +95,7 @@ class BothSides:
             broken = [run for run in runs if run.breaks(promise)]
             if not broken:
                 continue
-            growths = [run.growth_beyond(self.old, promise) for run in broken]
+            growths = [self._growth(run, promise) for run in broken]
             breaches = [run.tolerated[promise] for run in broken if promise in run.tolerated]
             is_tolerated = len(breaches) == len(broken)
             if is_tolerated:
@@ -96,6 +108,13 @@ class BothSides:
                 after = Share(len(broken), len(runs))
                 row = self._more_often_row(promise, finding, after, is_limit=is_tolerated) or row
             yield row, finding
+
+    def _growth(self, run: Promises, promise: Promise) -> tuple[Growth, Reading]:
+        """Return how much further than before `run` breaks `promise`, and where."""
+        growth, reading = run.growth_beyond(self.old, promise)
+        if self._are_cut_off_alike and reading.finding.is_of("expected", "unended"):
+            return Growth.NONE, reading
+        return growth, reading
 
     def replica_rows(self) -> Iterator[Row]:
         """Yield a row for each own VM whose replicas differ only after the change."""

@@ -52,8 +52,10 @@ class Growth(IntEnum):
 class Promises:
     """The promises of one valid run, each with its readings."""
 
-    def __init__(self, judged: Judgement) -> None:
+    def __init__(self, judged: Judgement, *, is_cut_off: bool = False) -> None:
+        """With `is_cut_off`, an outage that outlasts the test counts only as far as it was seen."""
         self.judged, self.guests = judged, guests_of(judged)
+        self._is_cut_off = is_cut_off
         self._hit_guests = {
             guest_of(limit.subject)
             for limit in judged.limits
@@ -110,7 +112,8 @@ class Promises:
             return max(1, finding.length_s if finding.is_of(*LASTING) else 0)
         service = (self.judged.reads | self.judged.writes).get(finding.subject)
         is_out = service and not all(outage.over for outage in service.outages)
-        if finding.value is None or (is_out and not finding.is_of("limit.lost_writes")):
+        is_endless = is_out and not self._is_cut_off and not finding.is_of("limit.lost_writes")
+        if finding.value is None or is_endless:
             return inf
         return finding.value + float(str(finding.facts.get("further_s", 0)))
 

@@ -2,10 +2,12 @@
 
 from dataclasses import replace
 
+import pytest
 from quorate.compare.outcome import outcome_of, pooled_rows
 from quorate.compare.promises import Promises
-from quorate.judge.judgement import Judgement, Service, Verdict
+from quorate.judge.judgement import Breach, Judgement, Outage, Service, Verdict
 from quorate.record.finding import Finding
+from quorate.runs.rows import Standing
 
 from suites.checks.selftest.gate.stand_in import PASSED, VMS, judged, limit, outage, refused, resync
 
@@ -33,6 +35,33 @@ def test_an_outage_that_never_ends_before_and_after_can_hide_more():
     run = failed(Finding(rule="unended.reads", subject="web", from_s=0, value=99, facts=facts))
     texts = [row.text for row in outcome_of("test_cut", [run], [run]).rows if row.is_open]
     assert any("does not recover without the change either" in text for text in texts)
+
+
+def ended_at(wait, *, dc, outage_s, is_over):
+    """A run that a failed wait has ended, during or after an outage of shop."""
+    unmet = Finding(rule="expected", facts={"reason": f"did not hold: {wait}; seen: DC {dc}"})
+    unended = Finding(rule="unended.reads", subject="shop", from_s=0, facts={"resolution_s": 0.1})
+    run = judged(unmet, outage(outage_s), *([] if is_over else [unended]))
+    seen = Outage(after_s=0.0, length_s=outage_s, resolution_s=0.1, over=is_over)
+    breach = Breach(finding=unmet, verdict=Verdict.FAIL, detail=wait)
+    reads = run.reads | {"shop": Service(outages=(seen,))}
+    return run.model_copy(update={"breaches": (breach,), "reads": reads})
+
+
+@pytest.mark.parametrize(
+    ("wait", "outage_s", "standing"),
+    [
+        ("no guest moves", 49.0, Standing.UNKNOWN),
+        ("no guest moves", 200.0, Standing.WORSE),
+        ("nobody is fenced", 49.0, Standing.WORSE),
+    ],
+)
+def test_runs_that_end_at_the_same_wait_count_only_what_was_seen(wait, outage_s, standing):
+    before = ended_at("no guest moves", dc="east", outage_s=50.0, is_over=True)
+    after = ended_at(wait, dc="west", outage_s=outage_s, is_over=False)
+    outcome = outcome_of("test_ping", [before], [after])
+    assert outcome.worse == (standing is Standing.WORSE)
+    assert standing in {row.standing for row in outcome.rows}
 
 
 def test_runs_on_different_clocks_say_which_rates_differ():
