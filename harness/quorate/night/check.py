@@ -53,7 +53,8 @@ def _check_files(
     if not old:
         rows += mistakes
     elif new and new != old:
-        difference = compare(new, old)
+        # Release 0.9.0 has masked less, and a mask is no edit.
+        difference = compare(new, files.without_secrets(old))
         rows += checked.rows_of_check(difference)
         part_rows += parts.rows_of_sites(difference.old.site, difference.new.site, sides)
     reported = {row.name for row in rows if row.standing is not Standing.NOT_WORSE}

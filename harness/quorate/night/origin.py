@@ -8,7 +8,7 @@ from typing import Self
 from quorate.errors import InputError, LabError, first_line
 from quorate.files import write_text
 from quorate.gate.vms import Lineup, concerned_vms
-from quorate.night.files import by_name, keep
+from quorate.night.files import by_name, keep, without_secrets
 from quorate.night.inputs import Request
 from quorate.outputs import NIGHT_SUMMARY, PAGE, first_foreign_file, list_contents
 from quorate.paths import INI, project_at
@@ -79,7 +79,7 @@ class Origin:
                     to_store = replace(files, digests={}, unfollowed=[]) if self.nodes else files
                     last = by_name(self.reports, night.files)
                     night = night.but(files=keep(self.reports, to_store))
-                    vms = self.guests or self._vms_that_fit(files, last)
+                    vms = self.guests or self._vms_that_fit(without_secrets(files), last)
                     folder.write(make.make(files, vms), self.twin)
         except (InputError, LabError) as error:
             night = night.but(untested=first_line(error))
