@@ -30,6 +30,9 @@ THRASHES = (
     "first apply `quorate rules node-hangs-without-memory`"
 )
 OUTAGES = ("limit.reads", "limit.writes")
+AFTER_RECOVERY = ("expected", "limit.redundant", "I8")
+"""The rules whose promises a test may never reach while a VM stays down."""
+NOT_REACHED = "without the change, a VM stays down, so the test may not have come that far"
 Growths = list[tuple[Growth, Reading]]
 """For each run that breaks a promise: how much further than before, and where."""
 
@@ -38,6 +41,11 @@ def never_recovered(judged: Judgement) -> bool:
     """Return whether a run ended without a recovery, so that all that follows was not tested."""
     is_unended = any(finding.is_of("expected", "unended") for finding in judged.broken)
     return bool(judged.reads) and is_unended
+
+
+def _stayed_down(judged: Judgement) -> bool:
+    """Return whether a VM was still down when the run ended."""
+    return any(finding.is_of("unended") for finding in judged.broken)
 
 
 def _end_at_same_wait(runs: Sequence[Judgement]) -> bool:
@@ -108,6 +116,11 @@ class BothSides:
                 after = Share(len(broken), len(runs))
                 row = self._more_often_row(promise, finding, after, is_limit=is_tolerated) or row
             yield row, finding
+
+    @property
+    def _recovers_only_now(self) -> bool:
+        """Whether a VM stayed down in each run before the change, and in none after it."""
+        return all(map(_stayed_down, self.before)) and not any(map(_stayed_down, self.after))
 
     def _growth(self, run: Promises, promise: Promise) -> tuple[Growth, Reading]:
         """Return how much further than before `run` breaks `promise`, and where."""
@@ -206,6 +219,9 @@ class BothSides:
         if growth and worst.finding.is_of(*STALLS) and all(map(_has_thrashed, self.before)):
             standing, needed_runs = Standing.UNKNOWN, 0
             text = f"{sentence(worst.finding)}; {THRASHES}"
+        elif growth and worst.finding.is_of(*AFTER_RECOVERY) and self._recovers_only_now:
+            standing, needed_runs = Standing.UNKNOWN, 0
+            text = f"{sentence(worst.finding)}; {NOT_REACHED}"
         row = self._row(promise, standing, text, needed_runs)
         value = greatest_value(bounded_value(reading.finding) for _, reading in growths)
         return replace(row, rule=worst.finding.rule, value=value), worst.finding

@@ -64,6 +64,15 @@ def test_runs_that_end_at_the_same_wait_count_only_what_was_seen(wait, outage_s,
     assert standing in {row.standing for row in outcome.rows}
 
 
+@pytest.mark.parametrize(("came_back", "is_worse"), [(False, False), (True, True)])
+def test_a_later_wait_is_not_worse_if_the_old_cluster_never_came_that_far(came_back, is_worse):
+    before = ended_at("shop answers", dc="east", outage_s=90.0, is_over=came_back)
+    after = ended_at("nothing has failed", dc="east", outage_s=5.0, is_over=True)
+    outcome = outcome_of("test_hang", [before], [after])
+    assert outcome.worse == is_worse
+    assert any(row.is_open and row.name.startswith("expected:") for row in outcome.rows)
+
+
 def test_runs_on_different_clocks_say_which_rates_differ():
     slow, fast = (failed().model_copy(update={"clock_rate": rate}) for rate in (0.1, 0.9))
     [row] = outcome_of("test_cut", [slow], [fast]).rows
