@@ -129,6 +129,8 @@ class Mistakes:
                 yield self.mistake("split-brain-discards")
             if has_moved and hit >= {*guest.nodes}:
                 yield self.mistake("ping-not-dampened")
+            if hit >= {*guest.nodes}:
+                yield self.mistake("ping-stops-everything")
             if has_moved and name in needy:
                 yield self.mistake("utilization-ignored")
             if unmet_of(record, broken) is None and not _is_harmed_by_fault(record, name):

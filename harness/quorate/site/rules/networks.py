@@ -16,8 +16,11 @@ from quorate.site.rules.hit import Hit, Hits, Subject
 from quorate.site.rules.likely_needs import with_companions
 from quorate.site.rules.rule import rule
 from quorate.site.site import Site
+from quorate.site.topology.timers import ping_round_s
 
 Network = IPv4Network | IPv6Network
+AGENT_S = 2
+"""What the ping agent may need beside its pings."""
 LEAST_BONUS = 1000
 """Above a usual preference for a node, and below what DRBD gives a replica with current data."""
 DAMPEN = FixLabel(
@@ -80,22 +83,26 @@ def _names_for_bonus(site: Site, location: Element, ban: Element) -> Names:
 def ping_not_dampened(site: Site) -> Hits:
     """`dampen` is shorter than the time between two pings.
 
-    When all nodes lose the target, one reports it first, and resources move for nothing.
+    When all nodes lose the target, one reports it first, and resources move for nothing. A monitor
+    without an answer takes longer, because it waits for each attempt.
 
-    Make it longer than the interval of the monitor: `crm_resource -r ID -p dampen -v SECONDS`.
+    Make it longer than the interval of the monitor and those attempts together:
+    `crm_resource -r ID -p dampen -v SECONDS`.
     """
     for ping in site.cib.of_type("ping"):
         dampen = ping.params["dampen"]
         for monitor in ping.monitors:
-            interval_s = monitor["interval"].seconds()
-            if dampen.seconds(5) < interval_s:
-                seconds = f"{2 * interval_s:.0f}"
+            notices_after_s = monitor["interval"].seconds() + ping_round_s(ping)
+            if dampen.seconds(5) < notices_after_s:
+                attempts = ping.params["attempts"].number or 3  # they begin a second apart
+                wait_s = notices_after_s + attempts + AGENT_S
                 yield Hit(
                     dampen.place,
-                    f"{ping.id}: {dampen.seconds(5):g} s, pings every {interval_s:g} s",
+                    f"{ping.id}: {dampen.seconds(5):g} s, "
+                    f"and a node needs up to {notices_after_s:g} s to miss its target",
                     Subject(ping.id),
-                    names={"ID": ping.id, "SECONDS": seconds},
-                    edits=partial(_dampen, site, ping, 2 * interval_s),
+                    names={"ID": ping.id, "SECONDS": f"{wait_s:.0f}"},
+                    edits=partial(_dampen, site, ping, wait_s),
                 )
 
 

@@ -25,6 +25,9 @@ START_DEVICE_AGAIN = FixLabel(
     "Start a fence device again a minute after it has failed",
     "Pacemaker's manual advises hours: a busy cluster may forget a failure before it acts on it.",
 )
+FORGET_FAILED_PING = FixLabel(
+    "Forget a failure of the ping resource after a minute", START_DEVICE_AGAIN.price
+)
 WAIT_FOR_FENCING = FixLabel(
     "Delay Corosync at a boot until the fence device has had time to confirm a fencing",
     "After each boot, a node joins no sooner than the STONITH timeout, by default a minute.",
@@ -92,6 +95,30 @@ def fence_device_stays_stopped(site: Site) -> Hits:
                 Subject(device.id),
                 names={"ID": device.id},
                 edits=partial(cib_value, site, "meta", device.id, "failure-timeout", f"{RETRY_S}s"),
+            )
+
+
+@rule("note", "A failure of the ping", fix=FORGET_FAILED_PING, proved_by=proofs.HUNG_ATTRD)
+def ping_failure_stays(site: Site) -> Hits:
+    """A failure of the ping resource stays until somebody clears it.
+
+    Its monitor fails if it runs while Pacemaker replaces the attribute daemon. Pacemaker starts
+    the resource again, but `crm_mon` shows the failure until you type `crm_resource --cleanup`.
+
+    Type `crm_resource -r ID --meta -p failure-timeout -v 60s`.
+    """
+    if not site.cib.whole:
+        return
+    for ping in site.cib.of_type("ping"):
+        expiry_s = ping.meta["failure-timeout"].seconds()
+        if ping.monitors and not 0 < expiry_s <= RETRY_S:
+            stated = f"failure-timeout {expiry_s:g} s" if expiry_s else "no failure-timeout"
+            yield Hit(
+                ping.place,
+                f"{ping.id}: {stated}",
+                Subject(ping.id),
+                names={"ID": ping.id},
+                edits=partial(cib_value, site, "meta", ping.id, "failure-timeout", f"{RETRY_S}s"),
             )
 
 

@@ -33,7 +33,7 @@ def timers_of(site: Site) -> Timers:
         watchdog_s=sbd.watchdog_s(site) if has_sbd else 0,
         guest_monitor_s=stated.get("operations.guest_monitor_s", 0),
         ping_monitor_s=stated.get("operations.ping_monitor_s", 0),
-        ping_attempts_s=max(map(_ping_round_s, resources_of(site, "ping")), default=0),
+        ping_attempts_s=max(map(ping_round_s, resources_of(site, "ping")), default=0),
         ping_dampen_s=stated.get("timings.kvm.ping_dampen_s", 0),
         transition_delay_s=site.options["transition-delay"].seconds(),
         dc_deadtime_s=site.options["dc-deadtime"].seconds(20),
@@ -96,7 +96,7 @@ def _fence_delay_s(site: Site) -> float:
     return max(*delays, sbd.waited_s(site)) + by_priority_s if delays else 0
 
 
-def _ping_round_s(ping: Resource) -> float:
+def ping_round_s(ping: Resource) -> float:
     """Return how long `ping` waits for targets that do not answer.
 
     Without `timeout`, the agent waits for one attempt's share of its monitor's timeout.

@@ -109,6 +109,7 @@ MONITOR = ending.failure("web_monitor_10000 on alpha: Not running")
 NO_START = ending.failure("fence-alpha_start_0 on arbiter: Timed Out", (at(5), at(7)))
 NO_FENCER = "fence-bravo_monitor_0 on alpha: Lost connection to fencer"
 TIMED_OUT = "drbd-web_monitor_10000 on alpha: Resource agent did not complete within 20s"
+PING_FAILED = "ping_monitor_15000 on alpha: Error occurred"
 ALLEGEDLY = "pacemaker-controld: crit: We were allegedly just fenced by bravo for arbiter!"
 STAYS_OUT = "not in 300 s: alpha is online; last seen: DC arbiter"
 DEMOTED = (
@@ -176,6 +177,11 @@ CASES = {
         (q.StoppedProcess(ALPHA, "pacemaker-attrd"),),
         "pacemakerd:  warning: pacemaker-attrd[7] is unresponsive to IPC after 5 attempts",
         nothing_failed(TIMED_OUT, TIMED_OUT.replace("web", "shop")),
+    ),
+    "ping-failure-stays": Case(
+        (q.StoppedProcess(ALPHA, "pacemaker-attrd"),),
+        "ping(ping): WARNING: Could not update pingd = 1000: rc=102",
+        nothing_failed(PING_FAILED),
     ),
     "fence-device-stays-stopped": Case((CUT_OFF,), BARRED.format("arbiter"), STOPPED),
     "dc-ends-with-its-scheduler": Case(
@@ -250,6 +256,7 @@ def test_a_cause_explains_its_finding_only_with_its_faults_and_its_evidence(name
         ("stalled-disk-unnoticed", {"faults": (StalledReplica(BRAVO, WEB),)}),
         ("monitor-waits-for-attrd", {"finding": nothing_failed(TIMED_OUT, "web_start_0 on a: b")}),
         ("monitor-waits-for-attrd", {"finding": nothing_failed("web_start_0 on a: b", TIMED_OUT)}),
+        ("ping-failure-stays", {"finding": nothing_failed(PING_FAILED, "web_start_0 on a: b")}),
         ("attributes-lost-with-attrd", {"limits": BOTH_LIMITS[:1]}),
         ("attributes-lost-with-attrd", {"line": DEMOTED.format("web", "alpha")}),
         ("attributes-lost-with-attrd", {"line": REMOVED + DEMOTED.format("shop", "alpha")}),

@@ -18,7 +18,7 @@ from suites.checks.selftest.doctored import CAPTURED
 WORDS = {
     "after-sb-discards": ("after-sb-0pri discard-younger-primary", "discard-zero-changes"),
     "arbitrator-runs-guests": ("a replica on a node that has none", '"arbiter" score="-INFINITY"'),
-    "dampen-0": ("`dampen` is shorter", "-p dampen -v 120"),
+    "dampen-0": ("`dampen` is shorter", "-p dampen -v 71"),
     "guests-autostart": ("libvirt starts shop", "`virsh autostart --disable shop`"),
     "handler-missing": ("handler on alpha ended with 127", "`quorate fence-peer`"),
     "handler-says-fenced": ("on alpha reported bravo as fenced", "`quorate fence-peer`"),
