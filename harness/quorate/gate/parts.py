@@ -21,7 +21,7 @@ from quorate.gate.settings import (
 from quorate.gate.topics import Use, use_of
 from quorate.plan.plan import Plan
 from quorate.plan.sizes import Sizes
-from quorate.runs.rows import Row, Standing, row_name
+from quorate.runs.rows import Row, Standing, row_detail, row_name
 from quorate.site.check.check import secrets_of
 from quorate.site.secrets import SECRET, masked, shown
 from quorate.site.site import Site
@@ -151,7 +151,7 @@ def _row_of_part(name: Sequence[object], event: str, why_untested: str = "") -> 
     if not why_untested:
         return row
     text = f"{event}; not tested, because {why_untested}"
-    return replace(row, standing=Standing.UNKNOWN, text=text)
+    return replace(row, standing=Standing.UNKNOWN, text=text, detail=row_detail("", [event]))
 
 
 def _row_name_words(setting: Setting) -> list[str]:

@@ -69,4 +69,5 @@ def _rows_of_mistakes(result: Checked) -> Iterator[Row]:
         rule, first = error.rule, error.remarks[0]
         standing = Standing.UNKNOWN if rule.about == "reading" else Standing.WORSE
         text = f"error of the check: {rule.title} {first.text}"
-        yield Row(row_name("check", rule.name), standing, text, fix=first.instead)
+        detail = checked.detail_of_spots(error.remarks)
+        yield Row(row_name("check", rule.name), standing, text, fix=first.instead, detail=detail)

@@ -161,7 +161,7 @@ def _how_to_accept(history: History, context: NightContext) -> Iterator[str]:
     runs = shlex.join(str(run) for run in earlier_runs + history.runs)
     line = f"To accept all this: `quorate accept {runs} --reason 'WHY'`"
     if other_rows:
-        line += f"; for one row, add --accept {other_rows[0].name} to the next run"
+        line += f"; for one row, add --accept {other_rows[0].exact_name} to the next run"
     yield line
 
 

@@ -5,9 +5,11 @@ import re
 import pytest
 from quorate.compare.answer import how_to_accept, idle_acceptances
 from quorate.gate.checked import rows_of_check
+from quorate.gate.parts import rows_of_sites
 from quorate.runs.rows import Row, Standing, accepted_risks, accepting, row_detail
 from quorate.site.check.check import clusters
 from quorate.site.check.compare import compare
+from quorate.site.site import Site
 
 from suites.checks.selftest.gate.company import company
 
@@ -64,6 +66,15 @@ def test_another_state_has_another_name(tmp_path):
     name = "check:replication-asynchronous"
     edits = {letter: ("drbd.res", "protocol C", f"protocol {letter}") for letter in "AB"}
     seen, later = (rows_after(tmp_path / letter, name, edits[letter]) for letter in "BA")
+    assert (are_open(seen, advised(seen)), are_open(later, advised(seen))) == ([False], [True])
+
+
+def test_another_value_of_an_untested_part_has_another_name(tmp_path):
+    def site_with(address):
+        return Site(*clusters([company(tmp_path / address, VMS, ("crm.txt", "2.201", address))]))
+
+    old = site_with("2.201")
+    seen, later = ([*rows_of_sites(old, site_with(new), None)] for new in ("2.98", "2.99"))
     assert (are_open(seen, advised(seen)), are_open(later, advised(seen))) == ([False], [True])
 
 
