@@ -219,6 +219,10 @@ def rows_of_limits(sides: Sides, objectives: Path) -> Iterator[Row]:
         yield Row(LIMITS, Standing.WORSE, text, fix="keep the old timers, or accept the new limits")
     if old != new and not grown:
         yield Row(LIMITS, Standing.NOT_WORSE, "no limit of an outage grows by over a quarter")
+    later_s = sides.timers.boot_s - (sides.limits_of or sides.unchanged).topology.timers.boot_s
+    if later_s > 0:
+        text = f"with Corosync's start delay, a node may take {later_s:g} s longer to return"
+        yield Row(LIMITS, Standing.NOT_WORSE, f"{text}; the limit for its replicas grows by that")
 
 
 def rows_of_promises(sides: Sides) -> Iterator[Row]:

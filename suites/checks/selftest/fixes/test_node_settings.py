@@ -7,7 +7,9 @@ import pytest
 from quorate.build.component import load_stack
 from quorate.build.sides import Sides
 from quorate.fixtures.stack.configuration import _wrappers
+from quorate.gate.checked import rows_of_limits
 from quorate.judge.derived_limits import limits_of
+from quorate.judge.limits import DEFAULT
 from quorate.programs.quorate_edit.edit import digest
 from quorate.site import node_settings
 from quorate.site.collect import collect
@@ -87,3 +89,5 @@ def test_a_start_delay_beyond_the_boot_adds_to_the_limit_of_a_return(tmp_path, d
         assert limits_of(timers)["power_cut"]["hit"]["redundant_again_s"] == limit_s
         slow_resync_s = 20 * 1024 / 250
         assert timers.boot_s + 16 < limit_s < timers.boot_s + slow_resync_s
+    rows = rows_of_limits(Sides((), plain, delayed, is_built=True), DEFAULT)
+    assert any("42 s longer to return" in row.text for row in rows) == (limit_s == 112)

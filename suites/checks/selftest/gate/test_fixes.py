@@ -2,6 +2,7 @@
 
 import json
 import re
+import sys
 import shutil
 import subprocess
 from contextlib import contextmanager
@@ -141,6 +142,13 @@ def test_a_fix_whose_test_still_fails_is_not_counted_as_fixed(gate, stand_in):
     headline = html.parse("reports/latest/comparison.html").findtext(".//h1")
     assert "1 not fixed, since the test fails" in headline
     assert "proved by" not in headline
+
+
+def test_after_an_interrupt_the_listing_says_which_side_is_left(gate, stand_in, monkeypatch):
+    monkeypatch.setattr("os._exit", sys.exit)
+    stand_in.results_left = 1
+    assert "passes; it has not run without the fix yet" in gate().out
+    assert " min, only without the change; the fix of " in gate("--co").out
 
 
 def test_a_named_test_proves_the_fixes_that_it_can(gate, stand_in):
