@@ -46,14 +46,14 @@ class Point(NamedTuple):
         return f"{doubt}{self.row.text}"
 
 
-def answer_in_words(rows: Sequence[Row]) -> str:
-    """Return the answer that `rows` give. A pass that needed an acceptance says whose."""
-    status, accepted = answer(rows), accepted_changes(rows)
-    if status is not Exit.OK or not accepted:
-        return ANSWERS[status]
+def whose_acceptance(rows: Sequence[Row]) -> list[str]:
+    """Return the sentence on who has accepted `rows`, if they pass only for that."""
+    accepted = accepted_changes(rows)
+    if answer(rows) is not Exit.OK or not accepted:
+        return []
     standings = " or ".join(dict.fromkeys(row.standing for row in accepted))
     people = " and ".join(dict.fromkeys(row.accepted_by for row in accepted))
-    return f"{ANSWERS[status]} What is {standings} was accepted by {people}."
+    return [f"What is {standings} was accepted by {people}."]
 
 
 def accepted_changes(rows: Iterable[Row]) -> list[Row]:

@@ -64,7 +64,7 @@ class Sheet:
     def headline(self) -> str:
         """The answer, and how many tests the change breaks or how many findings it fixes."""
         comparison = self._comparison
-        sentences = [words.answer_in_words(comparison.rows)]
+        sentences = [words.ANSWERS[self._status], *words.whose_acceptance(comparison.rows)]
         broken = sum(outcome.worse for outcome in comparison.outcomes)
         if self._status is Exit.FAILED and broken:
             sentences.append(f"It breaks {broken} of {counted(len(comparison.outcomes), 'test')}.")

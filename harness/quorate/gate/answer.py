@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from quorate.compare.answer import answer_in_words, how_to_accept, last_screen
+from quorate.compare.answer import ANSWERS, how_to_accept, last_screen, whose_acceptance
 from quorate.compare.comparison import Comparison
 from quorate.errors import Exit
 from quorate.gate.words import SO_FAR
@@ -33,8 +33,8 @@ class Answer:
     @property
     def last_line(self) -> str:
         """The answer in words."""
-        rows = self.comparison.rows
-        return answer_in_words(rows) if self.is_final else SO_FAR[answer(rows)]
+        status = answer(self.comparison.rows)
+        return ANSWERS[status] if self.is_final else SO_FAR[status]
 
     def last_screen(self) -> Iterator[str]:
         """Yield the lines for a terminal."""
@@ -45,4 +45,6 @@ class Answer:
         if self.page:
             yield f"stored: {self.page} and .json"
         yield from how_to_accept(self.comparison.rows)
+        if self.is_final:
+            yield from whose_acceptance(self.comparison.rows)
         yield self.last_line

@@ -69,20 +69,20 @@ def test_the_table_of_a_night_has_each_cause_once():
 )
 def test_page_and_terminal_say_who_has_accepted_a_worse_test(tmp_path, reason, words):
     comparison = comparison_of(SLOW, Risk(rule="worse:cut-web", reason=reason, by="Ann"))
-    *lines, last = Answer(comparison).last_screen()
-    assert last == "The change passes the gate. What is worse was accepted by Ann."
+    *lines, whose, last = Answer(comparison).last_screen()
+    assert (whose, last) == ("What is worse was accepted by Ann.", "The change passes the gate.")
     assert f"    {words}" in lines
     text = stored_text(comparison, tmp_path)
-    assert (text.count(last), words in text) == (2, True)
+    assert (text.count(f"{last} {whose}"), words in text) == (2, True)
 
 
 def test_an_acceptance_that_does_not_decide_is_not_in_the_answer():
     risk = Risk(rule=UNREAD.name, reason=BY_OPTION, by="Ann")
     harmless = replace(UNREAD, standing=Standing.NOT_WORSE)
-    answers = [
-        Answer(comparison_of(rows, risk)).last_line for rows in ([harmless], [UNREAD, *SLOW])
-    ]
-    assert answers == ["The change passes the gate.", "The change fails the gate."]
+    answers = [Answer(comparison_of(rows, risk)) for rows in ([harmless], [UNREAD, *SLOW])]
+    last_lines = [answer.last_line for answer in answers]
+    assert last_lines == ["The change passes the gate.", "The change fails the gate."]
+    assert not any("was accepted by" in line for one in answers for line in one.last_screen())
 
 
 def test_a_finding_that_an_earlier_release_stored_without_a_state_is_not_counted(quorate, tmp_path):
