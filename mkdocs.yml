@@ -16,7 +16,7 @@ theme:
   name: readthedocs
   highlightjs: false  # it would load a script from another host
 plugins:
-  - search: {min_search_length: 2}  # VM, DC, I5; docs/search/worker.js does the searching
+  - search: {min_search_length: 2}  # VM, DC, I5; docs/search/main.js does the searching
 markdown_extensions:
   - toc: {permalink: true}
 
@@ -58,6 +58,8 @@ nav:
       - reference/fixtures.md
   - About:
       - tested.md
+      - reference/results.md
+      - SECURITY.md
       - stability.md
       - CONTRIBUTING.md
       - CHANGELOG.md

@@ -112,7 +112,7 @@ def rules() -> Iterator[str]:
         yield f"## Rules of a check: {severity}"
         for rule in (rule for rule in RULES.values() if rule.severity == severity):
             yield f"### {rule.name}\n\n**{rule.title}** {rule.consequence}"
-            yield f"Instead: {rule.instead}"
+            yield f"Fix: {rule.instead}"
             yield from (f"Measured: [{s.title}](../findings.md#{s.anchor})" for s in measured(rule))
 
 

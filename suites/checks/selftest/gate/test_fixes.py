@@ -2,9 +2,9 @@
 
 import json
 import re
-import sys
 import shutil
 import subprocess
+import sys
 from contextlib import contextmanager
 from pathlib import Path
 from types import SimpleNamespace

@@ -92,6 +92,7 @@ def test_the_reference_is_current_and_gives_each_key_a_meaning(monkeypatch):
 def test_the_handwritten_pages_can_be_read_in_an_evening(monkeypatch):
     monkeypatch.syspath_prepend(CHECKOUT / "docs/site")
     generated = {f"docs/{name}" for name in import_module("reference").pages()}
+    generated.add("docs/reference/results.md")
     pages = (p for p in PAGES if name_of(p) not in {*generated, "CHANGELOG.md", "CONTRIBUTING.md"})
     assert sum(len(page.read_text("utf-8").split()) for page in pages) <= 25_800
 
