@@ -8,6 +8,7 @@ from quorate.site.edits.cib import bounded, cib_value, free_id
 from quorate.site.edits.fix import Edits, FixLabel
 from quorate.site.names import quotable
 from quorate.site.pacemaker import locations, node_attributes
+from quorate.site.pacemaker.ping import ping_round_s
 from quorate.site.read.cib import INFINITY, Resource, score
 from quorate.site.read.xml import Element
 from quorate.site.remedy import Code, Names
@@ -16,7 +17,6 @@ from quorate.site.rules.hit import Hit, Hits, Subject
 from quorate.site.rules.likely_needs import with_companions
 from quorate.site.rules.rule import rule
 from quorate.site.site import Site
-from quorate.site.topology.timers import ping_round_s
 
 Network = IPv4Network | IPv6Network
 AGENT_S = 2

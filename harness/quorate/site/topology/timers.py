@@ -7,6 +7,7 @@ from quorate.plan.timers import QDEVICE_TIMEOUT_S, Timers, most_on_a_node
 from quorate.site.drbd import replication
 from quorate.site.fencing import device as fence_device, levels as fencing
 from quorate.site.pacemaker import locations, sbd, storage_layers
+from quorate.site.pacemaker.ping import ping_round_s
 from quorate.site.read.cib import PROMOTED, Resource, Values
 from quorate.site.site import Site
 from quorate.site.topology.settings import resources_of, stated_in
@@ -94,16 +95,6 @@ def _fence_delay_s(site: Site) -> float:
     )
     by_priority_s = site.options["priority-fencing-delay"].seconds()
     return max(*delays, sbd.waited_s(site)) + by_priority_s if delays else 0
-
-
-def ping_round_s(ping: Resource) -> float:
-    """Return how long `ping` waits for targets that do not answer.
-
-    Without `timeout`, the agent waits for one attempt's share of its monitor's timeout.
-    """
-    hosts, attempts = ping.params["host_list"].text.split(), ping.params["attempts"].number or 3
-    stated_s = len(hosts) * attempts * ping.params["timeout"].seconds()
-    return stated_s or int(ping.timeout_s("monitor") / 1.1 / attempts)
 
 
 def _starts_in_failover(site: Site) -> int:
