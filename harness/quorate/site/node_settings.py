@@ -9,6 +9,7 @@ from math import ceil
 from pathlib import PurePosixPath
 from typing import NamedTuple
 
+from quorate.site.drbd.replication import hosts_by_node
 from quorate.site.once import once
 from quorate.site.read.cib import Value, Values
 from quorate.site.read.source import Place, Source
@@ -32,6 +33,8 @@ class Setting(NamedTuple):
     """A pattern for the paths of the files that set it."""
     line: str
     """A pattern for its line there, with the value as a group."""
+    is_for_drbd: bool = False
+    """Whether it matters only on the nodes that have a replica."""
 
 
 SETTINGS = {
@@ -51,7 +54,10 @@ SETTINGS = {
         "corosync-holds-cpu", r"sysctl\.", r"-?kernel[./]sched_rr_timeslice_ms *= *(\d+)"
     ),
     "tcp_mtu_probing": Setting(
-        "large-packets-lost", r"sysctl\.", r"-?net[./]ipv4[./]tcp_mtu_probing *= *(\d+)"
+        "large-packets-lost",
+        r"sysctl\.",
+        r"-?net[./]ipv4[./]tcp_mtu_probing *= *(\d+)",
+        is_for_drbd=True,
     ),
 }
 
@@ -75,8 +81,18 @@ def by_node(site: Site) -> dict[str, dict[str, Value]]:
     """Return the known value of each setting by node. "" stands for all nodes."""
     values: dict[str, dict[str, Value]] = {name: {} for name in SETTINGS}
     for value in (*_default_start_delays(site), *_values_in_files(site), *_running_values(site)):
-        values[value.name][site.owner_of(value.place.file)] = value
+        node = site.owner_of(value.place.file)
+        if node not in _unconcerned_nodes(site, value.name):
+            values[value.name][node] = value
     return values
+
+
+def _unconcerned_nodes(site: Site, name: str) -> set[str]:
+    """Return the nodes on which the setting `name` does not matter, such as an arbitrator."""
+    if not (SETTINGS[name].is_for_drbd and site.drbds):
+        return set()
+    hosts = {node for drbd in site.drbds for node in hosts_by_node(site, drbd) or site.nodes}
+    return {*site.nodes} - hosts
 
 
 def _default_start_delays(site: Site) -> Iterator[Value]:
@@ -116,7 +132,8 @@ def unknown(site: Site) -> dict[str, list[str]]:
     """Return the nodes whose value of a setting is unknown, by the rule that checks the setting."""
     lacking = {}
     for name, known in by_node(site).items():
-        nodes = [node for node in site.nodes if node not in known]
+        unconcerned = _unconcerned_nodes(site, name)
+        nodes = [node for node in site.nodes if node not in known and node not in unconcerned]
         if nodes and "" not in known:
             lacking[SETTINGS[name].rule] = nodes
     return lacking

@@ -48,6 +48,13 @@ def test_collect_fetches_each_line_of_the_fixes_and_no_other(tmp_path):
     assert [*precautions(Site(copy.files()))] == []
 
 
+@pytest.mark.parametrize(("nodes", "probing"), [(("east", "west"), 1), (("east", "third"), 0)])
+def test_only_the_nodes_with_a_replica_decide_the_mtu_probing_of_a_twin(tmp_path, nodes, probing):
+    files = (f"{node}/etc/sysctl.d/mtu.conf | | net.ipv4.tcp_mtu_probing = 1" for node in nodes)
+    _, plan = twin_of(tmp_path, "THIRD", *files)
+    assert plan.twin.tcp_mtu_probing == probing
+
+
 def test_a_collected_wrapper_has_the_digest_of_the_installed_one():
     assert digest(decode(masked(wrapper(80)).encode(), "fence-peer")) == digest(wrapper(80))
 
