@@ -62,6 +62,7 @@ def transitions(cib: Xml, schedule: Callable[[Xml], tuple[bytes, bytes]]) -> Ite
 
     `schedule` returns the report of crm_simulate on a CIB, and the graph of its transition.
     """
+    _forget_finished_migrations(cib)
     for _ in range(MOST_TRANSITIONS):
         report, graph = schedule(cib)
         transition = Transition(report, [*actions_of(graph)])
@@ -97,6 +98,28 @@ def went_well(result: Xml) -> bool:
     """Return whether the `result` of an operation is no failure."""
     code = result.get("rc-code")
     return code in ("0", "8") or (code == "7" and result.get("interval") == "0")
+
+
+def _forget_finished_migrations(cib: Xml) -> None:
+    """Remove each `migrate_to` from the status of `cib` if its node has done the stop after it.
+
+    The target's `migrate_from` goes when that history is rewritten. With only the other half, the
+    scheduler would take the migration for unfinished, and the VM for active on the target.
+    """
+    for history in child(cib, "status").iter("lrm_resource"):
+        successes = [result for result in history if went_well(result)]
+        changes = [_call_id(result) for result in successes if result.get("operation") in ROLES]
+        for result in successes:
+            if result.get("operation") == "migrate_to" and _call_id(result) < max(
+                changes, default=0
+            ):
+                history.remove(result)
+
+
+def _call_id(result: Xml) -> int:
+    """Return the number of `result` among the operations of its node; 0 if it has none yet."""
+    number = result.get("call-id", "")
+    return int(number) if number.isdecimal() else 0
 
 
 def _in_order(actions: list[Action]) -> list[Action]:

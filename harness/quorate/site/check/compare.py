@@ -247,9 +247,9 @@ def _actions_of_change(new: Site, old: Site) -> list[transition.Action] | None:
         return None
     if old.cib.whole and not new.cib.whole:  # all that it lacks would seem to stop
         raise tools.Failed(f"{new.cib.file} is only a part; name the whole new configuration")
-    now = simulation.present(old)
-    then = simulation.STARTS_FROM[new] = transition.state_after_change(new, old, now)
-    return [*transition.actions(new, old, now, then)]
+    then, actions = transition.follow_change(new, old, simulation.present(old))
+    simulation.STARTS_FROM[new] = then
+    return actions
 
 
 def worse_forecasts(new: list[Forecast], old: list[Forecast]) -> Iterator[Worse]:

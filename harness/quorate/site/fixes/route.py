@@ -61,7 +61,7 @@ def route_of(site: Site, fixes: Sequence[Fix], *, acts_in_the_end: bool) -> Rout
     if not (waiting or acts_in_the_end):
         return guess
 
-    stage = _Stage(site, site, present(site))
+    stage = _Stage(site, present(site))
     needed = stage.after([*holding, *waiting]).actions
     held = stage.after(holding)
     if held.actions:
@@ -107,8 +107,6 @@ class _Stage:
     """A cluster after some lines, when Pacemaker has done its work."""
 
     site: Site
-    acted_on: Site
-    """The configuration for which Pacemaker has last acted. A maintenance puts restarts off."""
     state: State
     actions: list[Action] = field(default_factory=list)
     """What the last lines have caused."""
@@ -121,12 +119,9 @@ class _Stage:
         for edit in edits:
             text = in_xml(text, edit)
         site = self.site.with_cib(etree.fromstring(text))
-        state = transition.state_after_change(site, self.acted_on, self.state)
-        actions = [*transition.actions(site, self.acted_on, self.state, state)]
+        state, actions = transition.follow_change(site, self.site, self.state)
         actions += _replica_actions(site, self.state, state, actions)
-        if not actions:
-            return _Stage(site, self.acted_on, self.state)
-        return _Stage(site, site, _without_digests(state), actions)
+        return _Stage(site, state, actions)
 
 
 def _replica_actions(
@@ -142,13 +137,6 @@ def _replica_actions(
         if {*old} - {*new} and (name, "stops") not in reported:
             actions.append(Action(name, "stops", old, new))
     return actions
-
-
-def _without_digests(state: State) -> State:
-    """Return `state` without op-digests, so that a later change of a parameter is a restart."""
-    root = etree.fromstring(state.cib)
-    etree.strip_attributes(root, "op-digest")
-    return replace(state, cib=etree.tostring(root))
 
 
 def _ready(waiting: Sequence[Edit], fixes: Sequence[Fix]) -> list[Edit]:

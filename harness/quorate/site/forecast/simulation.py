@@ -236,6 +236,17 @@ def settle(site: Site, cib: bytes) -> State:
     return state
 
 
+def next_state(site: Site, now: State) -> State:
+    """Return the state after Pacemaker's next transitions, with no event in between.
+
+    Raises:
+        tools.Failed: as `present`.
+    """
+    state = _run_transitions(site, etree.fromstring(now.cib))
+    state.obstacles, state.began = now.obstacles, now.began
+    return state
+
+
 def _drop_monitors(root: Element) -> None:
     """Remove the monitors that have not failed. They move nothing, and are slow to plan."""
     set_option(root, "stop-orphan-actions", "false")

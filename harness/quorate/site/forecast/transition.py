@@ -7,24 +7,26 @@ from typing import Literal
 
 from lxml import etree
 
-from quorate.site.forecast.simulation import State, settle
+from quorate.site.forecast import digests
+from quorate.site.forecast.simulation import State, next_state, settle
 from quorate.site.pacemaker.node_attributes import has_state
 from quorate.site.pacemaker.scheduler_input import prepared
-from quorate.site.read.cib import Resource, score
+from quorate.site.read.cib import Resource
 from quorate.site.read.xml import Element
-from quorate.site.secrets import MASK
 from quorate.site.site import Site
 from quorate.survival.cib_edits import add_set
+from quorate.survival.transitions import MOST_TRANSITIONS
 
 Verb = Literal["stops", "demoted", "restarts", "moves", "migrates", "reloads", "promoted", "starts"]
 """The worst first."""
-WITHOUT_STATE = ("notify", "cancel")
-"""The operations whose results do not say whether a resource runs."""
 
 
 @dataclass(frozen=True)
 class Action:
-    """What happens to a resource. The nodes of a promotable one are those where it is promoted."""
+    """What happens to a resource.
+
+    The nodes of a promotable one are those where it is promoted; for a restart or a reload, all.
+    """
 
     resource: str
     what: Verb
@@ -32,12 +34,31 @@ class Action:
     after: tuple[str, ...]
 
 
-def state_after_change(new: Site, old: Site, now: State) -> State:
-    """Return the state that the cluster `old` reaches from `now` with the configuration of `new`.
+def follow_change(new: Site, old: Site, now: State) -> tuple[State, list[Action]]:
+    """Give the cluster `old` in the state `now` the configuration of `new`, until it comes to rest.
+
+    Return that state, and the actions on the way. A resource without stickiness may move again
+    when all run, because the nodes then have another load.
 
     Raises:
         tools.Failed: the scheduler gives no result.
     """
+    then = _state_after_change(new, old, now)
+    actions = [*_actions(new, old, now, then)]
+    for _ in range(MOST_TRANSITIONS):
+        if (then.running, then.active) == (now.running, now.active):
+            break
+        later = next_state(new, then)
+        further = [action for action in _actions(new, new, then, later) if action not in actions]
+        if not further:
+            break
+        actions += further
+        now, then = then, later
+    return then, actions
+
+
+def _state_after_change(new: Site, old: Site, now: State) -> State:
+    """Return the state in which `old` runs all that it can with the configuration of `new`."""
     root, running = etree.fromstring(prepared(new, with_state=False)), etree.fromstring(now.cib)
     root.set("have-quorum", running.get("have-quorum", "1"))
     _take_status(
@@ -45,30 +66,22 @@ def state_after_change(new: Site, old: Site, now: State) -> State:
     )
     if has_state(old):
         _restore_rules(root, new)
-    changed = {
-        resource.id
-        for resource in new.resources
-        if _has_changed(resource, old.cib.resources.get(resource.id))
-    }
-    for history in root.iterfind("status//lrm_resource"):
-        name = history.get("id", "").partition(":")[0]
-        if name in changed:
-            _outdate(history)
-        elif name in new.cib.resources:
-            _forget_digests(history)
+    reloaded = {name for name, done in now.actions.items() if "reload" in done}
+    digests.note_changes(root, new, old, reloaded)
     return settle(new, etree.tostring(root))
 
 
-def actions(new: Site, old: Site, now: State, then: State) -> Iterator[Action]:
+def _actions(new: Site, old: Site, now: State, then: State) -> Iterator[Action]:
     """Yield the action, such as a move, of each resource between the states `now` and `then`."""
     for name, resource in (old.cib.resources | new.cib.resources).items():
         before, after = tuple(now.running.get(name, ())), tuple(then.running.get(name, ()))
         done = then.actions.get(name, set())
-        if (
-            what := _verb_in_place(done)
-            if before == after
-            else _verb_for_new_nodes(resource, before, after, done)
-        ):
+        if before == after:
+            what = _verb_in_place(done)
+            before = after = tuple(then.active.get(name, ()))
+        else:
+            what = _verb_for_new_nodes(resource, before, after, done)
+        if what:
             yield Action(name, what, before, after)
 
 
@@ -144,55 +157,3 @@ def _transient_attributes(element: Element) -> dict[str, str]:
     """Return the transient node attributes below `element`, by their names."""
     pairs = element.iterfind(".//transient_attributes//nvpair")
     return {pair.get("name", ""): pair.get("value", "") for pair in pairs}
-
-
-def _has_changed(new: Resource, old: Resource | None) -> bool:
-    """Return whether a parameter differs. One that `quorate collect` has masked may be any."""
-    if old is None:
-        return False
-    ours, theirs = _parameters(new), _parameters(old)
-    return ours.keys() != theirs.keys() or any(
-        text != theirs[name] and MASK not in text + theirs[name] for name, text in ours.items()
-    )
-
-
-def _parameters(resource: Resource) -> dict[str, str]:
-    """Return the parameters of `resource`, with those that hold only under a rule."""
-    ruled_pairs = enumerate(resource.element.iterfind("instance_attributes[rule]/nvpair"))
-    under_rules = {
-        f"{number} {pair.get('name')}": pair.get("value", "") for number, pair in ruled_pairs
-    }
-    return {name: value.text for name, value in resource.params.items()} | under_rules
-
-
-def _outdate(history: Element) -> None:
-    """Edit a running resource's `history` so that the scheduler sees its parameters as changed.
-
-    The scheduler sees that by a digest. A real one also tells it whether the agent can reload.
-    """
-    results = [result for result in history if result.get("operation") not in WITHOUT_STATE]
-    if not results or any(result.get("op-digest") for result in results):
-        return
-    last = max(results, key=lambda result: score(result.get("call-id")))
-    if last.get("operation") == "monitor" and last.get("rc-code") in ("0", "8"):
-        start = etree.SubElement(history, "lrm_rsc_op", {str(k): str(v) for k, v in last.items()})
-        start.attrib.update({"id": "quorate-outdated", "op-digest": "0" * 32})
-        _rewrite(start, "start", interval="0", code="0")
-        last.set("call-id", str(score(last.get("call-id")) + 1))
-
-
-def _forget_digests(history: Element) -> None:
-    """Rewrite the starts in `history` as monitors, so that a masked password causes no restart.
-
-    The digest of a monitor causes none.
-    """
-    for result in history.iterfind("lrm_rsc_op[@interval='0']"):
-        operation, code = result.get("operation"), result.get("rc-code", "")
-        if operation in ("start", "monitor", "promote") and code in ("0", "8"):
-            _rewrite(result, "monitor", interval="1", code="8" if operation == "promote" else code)
-
-
-def _rewrite(result: Element, operation: str, *, interval: str, code: str) -> None:
-    """Turn `result` into that of another `operation`, which has ended as expected."""
-    result.attrib.update({"operation": operation, "interval": interval, "rc-code": code})
-    result.set("transition-key", f"1:1:{code}:{'0' * 36}")

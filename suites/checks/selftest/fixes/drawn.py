@@ -1,5 +1,6 @@
 """Clusters with mistakes, drawn from a seed, and Pacemaker's own scheduler to run them."""
 
+import hashlib
 import random
 import subprocess
 
@@ -22,6 +23,7 @@ def settle(file):
         report = subprocess.run([*words, "--save-output", saved], capture_output=True, check=True)
         cib = etree.parse(file).getroot()
         cib.replace(cib.find("status"), etree.parse(saved).find("status"))
+        note_reloadable(cib)
         file.write_bytes(etree.tostring(cib))
         saved.unlink()
         planned = etree.fromstring(report.stdout).findall("actions/rsc_action")
@@ -29,6 +31,15 @@ def settle(file):
             return actions
         actions += [dict(action.attrib) for action in planned]
     raise AssertionError(f"Pacemaker does not come to rest: {actions}")
+
+
+def note_reloadable(cib):
+    """Record that DRBD's agent reloads all but `drbd_resource`, as Pacemaker's controller does."""
+    for result in cib.iterfind("status//lrm_resource[@type='drbd']/lrm_rsc_op[@interval='0']"):
+        primitive = cib.find(f".//primitive[@id='{result.getparent().get('id')}']")
+        name = primitive.find(".//nvpair[@name='drbd_resource']").get("value")
+        digest = hashlib.md5(f' <parameters drbd_resource="{name}"/>\n'.encode()).hexdigest()
+        result.attrib.update({"op-force-restart": " drbd_resource ", "op-restart-digest": digest})
 
 
 class Cluster:

@@ -42,8 +42,13 @@ CHANGES = {
     ),
     "of its disk": (
         (),
+        ["crm.txt | resource=mail | resource=post"],
+        ["Restarts on east: mail", "Restarts on east and west: disk"],
+    ),
+    "one that the agent reloads": (
+        (),
         ["crm.txt | resource=mail | resource=mail drbdconf=/etc/a"],
-        ["Restarts on east: mail, disk"],
+        ["Reloads on east and west: disk"],
     ),
     "another agent": ([ADDRESS], [ADDRESS, "crm.txt | IPaddr2 | IPaddr"], ["Restarts on east: ip"]),
     "added": ((), [ADDRESS], ["Starts on east: ip"]),
@@ -60,10 +65,8 @@ CHANGES = {
 
 def done(new_path, old_path):
     new, old = (Site(clusters([path])[0]) for path in (new_path, old_path))
-    now = present(old)
-    return [
-        *actions([*transition.actions(new, old, now, transition.state_after_change(new, old, now))])
-    ]
+    _, its_actions = transition.follow_change(new, old, present(old))
+    return [*actions(its_actions)]
 
 
 @pytest.mark.parametrize(("old", "new", "wanted"), CHANGES.values(), ids=CHANGES)
