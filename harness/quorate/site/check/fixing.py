@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Collection, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
 from quorate.errors import InputError
@@ -14,6 +15,8 @@ from quorate.site.fixes.catalogue import precautions
 from quorate.site.fixes.copy import Copy
 from quorate.site.fixes.route import Route, first_guess, route_of
 from quorate.site.fixes.withheld import why_withheld
+from quorate.site.forecast.simulation import present
+from quorate.site.forecast.transition import follow_change
 from quorate.site.rules.catalogue import SEVERITIES, rule_named
 from quorate.text import named
 
@@ -160,12 +163,24 @@ def with_fixes(now: Fixed, more: Sequence[Fix]) -> Fixed:
     if any(0 < before[fix.rule] <= after[fix.rule] for fix in more):
         raise Stop("the usual one leaves the finding here")
 
-    earlier = (now.difference.actions or []) if now.difference else []
-    disturbed = [action.resource for action in difference.actions or () if action not in earlier]
     is_one_choice = len(more) == 1 and more[0].kind == "choice"
-    if disturbed and not is_one_choice:
+    if not is_one_choice and (disturbed := _disturbed_resources(now.difference, difference)):
         raise Stop(f"it would stop, start or move {named(disturbed)}")
     return then
+
+
+def _disturbed_resources(before: Difference | None, after: Difference) -> list[str]:
+    """Return the resources that the fixes from the copy `before` to the copy `after` disturb.
+
+    A fix may only change what an earlier one does: with more stickiness, a VM restarts in place
+    and does not move. So the scheduler is asked what it does once the earlier fixes have settled.
+    """
+    earlier = (before.actions or []) if before else []
+    actions = [action for action in after.actions or () if action not in earlier]
+    if before and earlier and actions:
+        with suppress(tools.Failed):
+            _, actions = follow_change(after.new.site, before.new.site, present(before.new.site))
+    return [*dict.fromkeys(action.resource for action in actions)]
 
 
 def _places_by_rule(findings: Sequence[BrokenRule]) -> Counter[str]:

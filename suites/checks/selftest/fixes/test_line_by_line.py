@@ -30,7 +30,7 @@ WORDS = {
     "move": r"Stops on .* and starts on|Promoted on",
     "migrate": r"Migrates live",
     "restart": r"Restarts",
-    "reload": r"Reloads|Restarts",
+    "reload": r"Reloads",
     "promote": r"Promoted on",
     "demote": r"Demoted on|Promoted on|Stops on",
 }
@@ -47,6 +47,8 @@ def cib(tmp_path, monkeypatch):
         '#!/bin/sh\ncase $* in *rsc_defaults*) set -- --node oak "$@" ;; esac\n'
         f'exec {tools.find("crm_attribute")} "$@"\n'
     )
+    script.chmod(0o755)
+    (script := tmp_path / "crm_node").write_text("#!/bin/sh\necho oak\n")
     script.chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.defpath}:/usr/sbin")
     monkeypatch.setenv("CIB_file", str(file))
@@ -116,7 +118,7 @@ def assert_is_said(actions, said, line):
     for action in actions:
         words = by_resource[action["resource"].partition(":")[0]]
         assert re.search(WORDS[action["action"]], words), failure
-        if action["action"] in ("start", "move", "migrate", "promote"):
+        if action["action"] in ("start", "move", "migrate", "promote", "restart", "reload"):
             assert (action.get("dest") or action.get("node") or action["source"]) in words, failure
 
 
@@ -147,3 +149,15 @@ def test_a_meta_attribute_goes_to_the_primitive_and_not_to_its_clone(cib, follow
     cib.write_bytes(etree.tostring(cluster.root, pretty_print=True))
     settle(cib)
     assert "meta shop-disk failure-timeout --to 1h" in follow()
+
+
+def test_a_fix_that_turns_a_move_into_a_restart_is_written(cib, follow):
+    cluster = Cluster(seed=2)
+    cluster.set(cluster.find("rsc_defaults"), "meta_attributes", "resource-stickiness", "0")
+    cluster.locate("shop-home", "shop", "oak", "100")
+    cluster.standby("shop", "oak")
+    cluster.quote_value("shop", "oak")
+    cib.write_bytes(etree.tostring(cluster.root, pretty_print=True))
+    settle(cib)
+    page = follow("node-in-standby", "quotes-in-value")
+    assert "meta shop resource-stickiness --to 200" in page
