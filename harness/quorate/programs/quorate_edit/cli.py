@@ -18,7 +18,7 @@ the new value, nothing happens. Any third value stops it with status 1. For the 
 service, the command that makes the change follows `--`."""
 ACTIONS = {
     "status": "only compare all settings of steps.json",
-    "begin": "stop if an earlier block has failed on this node",
+    "begin": "stop if an earlier block has failed on any node",
     "end": "note that a block has succeeded",
     "require": "stop unless this node is as the next edits need it",
     "load": "let DRBD or Corosync load the edits, unless its files have other changes",

@@ -9,6 +9,7 @@ import shutil
 import subprocess
 
 from lxml import etree
+from quorate.programs.quorate_edit.progress import ATTRIBUTE
 from quorate.site import tools
 from quorate.site.drift.corosync import _flat
 from quorate.site.fixes import folder as written
@@ -148,10 +149,12 @@ class Node:
         return Site(find(self.files))
 
     def state(self):
-        """Return all that the steps may change, without layout, order and made-up ids."""
+        """Return all that the steps may change, without layout, order, made-up ids and marks."""
         files = (one for top in ("etc", "usr") for one in (self.root / top).rglob("*"))
         words = {file: sorted(file.read_text().split()) for file in files if file.is_file()}
-        return words, (self.home / "state").read_text(), meaning(etree.parse(self.cib).getroot())
+        settings = meaning(etree.parse(self.cib).getroot())
+        without_marks = {setting for setting in settings if ("name", ATTRIBUTE) not in setting}
+        return words, (self.home / "state").read_text(), without_marks
 
 
 def _cmap(site):

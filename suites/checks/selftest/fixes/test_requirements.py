@@ -1,8 +1,11 @@
 """A step finds out on its node what the files do not show, and loads nothing but its own edit."""
 
+import shutil
+
 import pytest
+from lxml import etree
 from quorate.programs.quorate_edit.edit import Edit
-from quorate.site import tools
+from quorate.site import paused_vms, tools
 from quorate.site.edits.fix import Fix
 from quorate.site.read.files import find
 from quorate.site.site import Site
@@ -54,6 +57,47 @@ def test_no_block_runs_after_the_wrapper_was_refused_for_drbd_9(node, version):
     node.run()
     assert WRAPPER in node.drbd
     assert node.calls == [], "the kernel needs no reload for a handler"
+
+
+@pytest.fixture
+def stuck(node, tmp_path):
+    """Both nodes of one cluster, where the script of a monitor could not be installed on west."""
+    west = Node(node.site, node.files, tmp_path / "west", "west")
+    script = Edit("file", "", "/usr/local/sbin/probe", "", "#!/bin/sh\n", ("east", "west"))
+    use = Edit("param", "mail", "monitor_scripts", paused_vms.PATH, script.name)
+    node.get([Fix("a-rule", edits=(script, use))])
+    shutil.copytree(node.home / "fixes", west.home / "fixes", dirs_exist_ok=True)
+    west.put(script.name, "somebody's own")
+    install, call = (step.run[0].script for step in node.steps)
+    assert "it is neither" in west.shell(install).stderr
+    return west, install, call
+
+
+def test_no_block_runs_after_one_has_failed_on_another_node(node, stuck):
+    west, install, call = stuck
+    before = node.state()
+    for script in (install, call):
+        assert "block 1 has failed on west" in node.shell(script).stderr
+    assert node.state() == before
+
+    (west.root / "usr/local/sbin/probe").unlink()
+    assert west.shell(install).returncode == 0
+    node.run()
+    assert "/usr/local/sbin/probe" in node.cib.read_text()
+    assert etree.parse(node.cib).findall("configuration/nodes/node/instance_attributes") == []
+
+
+def test_the_undo_runs_after_a_failure_on_another_node(node, stuck):
+    west, _, _ = stuck
+    node.undo()
+    (west.root / "usr/local/sbin/probe").unlink()
+    assert west.shell(node.steps[0].undo[0].script).returncode == 0
+    assert "quorate-unfinished" not in node.cib.read_text()
+
+
+def test_a_node_without_pacemaker_gets_its_files(node):
+    node.put("../bin/cibadmin", "#!/bin/sh\nexit 102\n").chmod(0o755)
+    assert paste(node, INSTALL) == [""]
 
 
 def test_the_installed_module_tells_the_version_if_none_is_loaded(node):
