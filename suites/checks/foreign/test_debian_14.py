@@ -4,6 +4,8 @@ They need root and the network, and start no cluster.
 """
 
 import json
+import shutil
+import sys
 
 import pytest
 from quorate.errors import Exit
@@ -63,6 +65,17 @@ def test_an_upgrade_of_that_python_renews_the_copy(root):
     said = bare.run(root, f"{IN_CHECKOUT}; touch /usr/bin/python3.15; make ready")
     assert "copying /usr/bin/python3.15" in said
     bare.run(root, f"{IN_CHECKOUT}; .venv/bin/python -c 'import libvirt'")
+
+
+def test_a_python_that_was_compiled_for_another_folder_runs_in_the_tree(root):
+    """Given a moved Python, as uv's is, then each of its names in an environment works."""
+    shutil.copytree(sys.base_prefix, root / "opt/moved", symlinks=True, dirs_exist_ok=True)
+    tree = "/opt/moved/bin/python3 -IS harness/quorate/host/tree/__main__.py"
+    bare.run(root, f"{IN_CHECKOUT}; QUORATE_LAB_DIR=.lab {tree} venv /srv/venv")
+    for name in ("python", "python3", "python3.15"):
+        show = f"/srv/venv/bin/{name} -c 'import sys; print(sys.base_prefix)'"
+        said = bare.run(root, f"{IN_CHECKOUT}; {show}")
+        assert said == "/opt/moved\n"
 
 
 def test_the_light_installation_gets_the_rest_in_the_tree(root):

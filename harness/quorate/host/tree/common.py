@@ -2,6 +2,7 @@
 
 import fcntl
 import os
+import re
 import sys
 import time
 from collections.abc import Iterator
@@ -36,6 +37,11 @@ class TreeError(Exception):
 def inside(root: Path, path: str | Path) -> Path:
     """Return where the absolute `path` lies if `root` is the root folder."""
     return root / str(path).lstrip("/")
+
+
+def pythons_of(venv: Path) -> list[Path]:
+    """Return the interpreter of the environment `venv` under each of its names."""
+    return [path for path in venv.glob("bin/python*") if re.fullmatch(r"python[\d.]*", path.name)]
 
 
 def say(text: str) -> None:

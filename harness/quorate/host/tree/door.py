@@ -1,7 +1,8 @@
 """A virtual environment that runs in the tree, and can be used from the machine.
 
-Its `bin/python3` is a script that enters the tree, and all commands in `bin` start with that one.
-In the tree, the machine's Python is mounted over the script: Debian's own is too old.
+Each `bin/python*` is a script that enters the tree, and all commands in `bin` start with one.
+In the tree, the machine's Python is mounted over the scripts: Debian's own is too old. None is a
+link, because Python would follow it, and then look for its modules where it was compiled.
 """
 
 import os
@@ -10,7 +11,7 @@ import shlex
 import subprocess
 from pathlib import Path
 
-from .common import HERE, OWN_PYTHON, PYTHON, TreeError, replace
+from .common import HERE, OWN_PYTHON, PYTHON, TreeError, pythons_of, replace
 
 NOTE = "tree"
 """The file of an environment that names its tree."""
@@ -32,7 +33,8 @@ def make(tree: Path, venv: Path) -> None:
     Raises:
         TreeError: Python failed.
     """
-    (venv / "bin/python3").unlink(missing_ok=True)  # Python cannot remove it as a mount point
+    for program in pythons_of(venv):
+        program.unlink()  # Python cannot remove it as a mount point
     command = [
         *_entering_command(PYTHON, tree, venv),
         str(PYTHON),
@@ -47,17 +49,14 @@ def make(tree: Path, venv: Path) -> None:
 
 
 def connect(tree: Path, venv: Path) -> None:
-    """Replace the python3 of `venv` by a script that runs the original Python inside `tree`."""
+    """Replace each Python of `venv` by a script that runs the original Python inside `tree`."""
     settings = (venv / "pyvenv.cfg").read_text()
     [home] = re.findall(r"(?m)^home = (.*)", settings)
     [release] = re.findall(r"(?m)^version = (\d+\.\d+)", settings)
     python = Path(home, f"python{release}")
     door = DOOR.format(command=shlex.join(_entering_command(python, tree, venv)))
-    replace(venv / "bin/python3", os.fsencode(door), 0o755)
-    for link in (venv / "bin/python", venv / "bin" / python.name):
-        if link.readlink() != Path("python3"):
-            link.unlink()
-            link.symlink_to("python3")
+    for program in pythons_of(venv):
+        replace(program, os.fsencode(door), 0o755)
     replace(venv / NOTE, bytes(tree))
 
 

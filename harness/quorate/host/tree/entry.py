@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import IO, NoReturn
 
 from . import mounts
-from .common import HERE, HOST, MARK, PATH, PYTHON, TreeError, inside
+from .common import HERE, HOST, MARK, PATH, PYTHON, TreeError, inside, pythons_of
 from .settings import AUTHORITIES, environment, folders, lend_settings
 
 FOR_A_NODE = (["ssh"], ["console"], ["fault"])
@@ -38,8 +38,9 @@ def run_in(tree: Path, venv: Path, command: Sequence[str]) -> NoReturn:
         lend_settings(tree)
     ours = (tree.parent, venv.parent, HERE.parents[2], Path(sys.base_prefix))
     mounts.enter(tree, [*folders(), *ours, *_projects(here)])
-    if (python := venv / "bin/python3").is_file() and not python.is_symlink():
-        mounts.bind(PYTHON, python)
+    for python in pythons_of(venv):
+        if not python.is_symlink():
+            mounts.bind(PYTHON, python)
     if account:
         Path("/run/passwd").write_text(account + Path("/etc/passwd").read_text())
         mounts.bind(Path("/run/passwd"), Path("/etc/passwd"))
