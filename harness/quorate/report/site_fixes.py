@@ -136,7 +136,7 @@ def _sections(fixed: Fixed, steps: Sequence[Step]) -> list[tuple[str, list[str]]
 def _uncovered_findings(fixed: Fixed) -> Iterator[str]:
     """Yield each finding that `check` could not show yet, whether it is fixed or left."""
     announced = {finding.rule.name for finding in fixed.before.findings}
-    fixed_rules = [fix.rule for fix in fixed.fixes if not fix.price.endswith(UNKNOWN)]
+    fixed_rules = [fix.rule for fix in fixed.fixes if not fix.is_precaution]
     left_rules = [finding.rule.name for finding in fixed.findings]
     for rule in dict.fromkeys([*fixed_rules, *left_rules]):
         if rule not in announced:
@@ -174,7 +174,7 @@ def _lines_by_title(fixes: Sequence[Fix], *, are_shown: bool = True) -> list[str
     """Return one line for the `fixes` that do the same: for findings, or else for precautions."""
     by_title: dict[str, list[Fix]] = {}
     for fix in fixes:
-        if fix.price.endswith(UNKNOWN) != are_shown:
+        if fix.is_precaution != are_shown:
             price = fix.price.removesuffix(UNKNOWN)
             by_title.setdefault(fix.title, []).append(replace(fix, price=price))
     lines = []

@@ -25,6 +25,8 @@ class Fix:
     """The rules whose fixes remove this finding, too."""
     instead: str = ""
     """What a person should do where the rule's usual remedy would do harm."""
+    is_precaution: bool = False
+    """Whether no finding asks for it, because the files do not show its setting."""
 
     @property
     def kind(self) -> Literal["plain", "choice", "by hand"]:

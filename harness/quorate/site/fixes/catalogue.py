@@ -83,4 +83,4 @@ def precautions(site: Site) -> Iterator[Fix]:
     for rule_name, hit in protection.unseen_settings(site):
         fix = fix_for(site, RULES[rule_name], [hit])
         if fix.edits or fix.by_hand:
-            yield replace(fix, price=f"{fix.price} {UNKNOWN}".strip())
+            yield replace(fix, price=f"{fix.price} {UNKNOWN}".strip(), is_precaution=True)
