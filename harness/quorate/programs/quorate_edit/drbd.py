@@ -66,9 +66,10 @@ def test_files(files: texts.Texts) -> None:
     raise Stop("this drbdadm would refuse the edited files, so they stay; make this fix by hand")
 
 
-def resources_to_adjust(edits: Sequence[Edit]) -> list[str]:
+def resources_to_adjust(edits: Sequence[Edit], *, every: bool = False) -> list[str]:
     """Return the running resources that `edits` concern, if `adjust` would load nothing else.
 
+    With `every`, these are all running resources.
     `drbdadm adjust all` would also bring up a replica that Pacemaker has stopped.
 
     Raises:
@@ -80,7 +81,7 @@ def resources_to_adjust(edits: Sequence[Edit]) -> list[str]:
     resources = []
     for resource in output_of("drbdadm", "sh-resources").split():
         its_edits = [edit for edit in edits if not edit.resources or resource in edit.resources]
-        if not its_edits or not output_of("drbdsetup", "show", resource).strip():
+        if not (its_edits or every) or not output_of("drbdsetup", "show", resource).strip():
             continue
         if not any(_is_loaded(variant, resource) for variant in _variants(files, its_edits)):
             raise Stop(

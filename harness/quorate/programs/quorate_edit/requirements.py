@@ -23,6 +23,8 @@ def require(fact: str, value: str, folder: Folder) -> None:
         _require_program(value)
     elif fact == "node-name":
         _require_node_name()
+    elif value == "all-drbd":
+        drbd.resources_to_adjust([], every=True)
     elif value == "drbd":
         drbd.resources_to_adjust([edit for edit in folder.edits if drbd.is_for_kernel(edit)])
     else:

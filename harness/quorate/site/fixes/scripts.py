@@ -17,6 +17,7 @@ FRAME = """\
 REACTION = "# Then: "
 """Stands before each thing that Pacemaker does after a line."""
 WAIT = "crm_resource --wait"
+ALL_DRBD_LOADED = "./quorate-edit require loaded all-drbd"
 OOM_SCORE = """\
 for unit in corosync pacemaker; do
   score=$(systemctl show --value -p OOMScoreAdjust "$unit")
@@ -93,6 +94,11 @@ def _facts_for_handler(program: str) -> Iterator[str]:
         yield "drbd 8"
     if program.startswith("/"):
         yield f"program {shlex.quote(program)}"
+
+
+def reloads_drbd_agent(edit: Edit) -> bool:
+    """Return whether `edit` lets DRBD's agent reload, which runs `drbdadm adjust` on each node."""
+    return edit.kind == "param" and edit.name == "adjust_master_score"
 
 
 def systemd_reload(edits: Sequence[Edit]) -> Iterator[str]:

@@ -133,6 +133,8 @@ class _Writer:
 
         Nodes that get the same edits share one block.
         """
+        if not is_undo and any(map(scripts.reloads_drbd_agent, edits)):
+            yield Block(tuple(self.nodes), scripts.ALL_DRBD_LOADED)
         by_node: dict[str, list[Edit]] = {}
         for edit in edits:
             for node in edit.nodes or self.nodes[:1]:

@@ -39,8 +39,7 @@ RESUME_PAUSED_VM = FixLabel(
 )
 PROMOTE_ONLY_GOOD_DATA = FixLabel(
     "Keep Pacemaker from promoting a replica whose data is not current",
-    "The replica and its VM may restart once. If only the target of a resync can run the VM, "
-    "that stays down until the resync has ended.",
+    "If only the target of a resync can run the VM, that stays down until the resync has ended.",
 )
 
 
@@ -207,8 +206,8 @@ def resync_target_promoted(site: Site) -> Hits:
     This can happen when both nodes boot at about the same time. The VM then starts, stops, and
     starts again on the other node.
 
-    Type `crm_resource -r ID -p adjust_master_score -v "0 0 THIRD FOURTH"` in a quiet hour, because
-    the VM restarts.
+    Type `crm_resource -r ID -p adjust_master_score -v "0 0 THIRD FOURTH"`. DRBD's agent then
+    reloads, and runs `drbdadm adjust` on each node.
     """
     if not site.cib.whole:
         return

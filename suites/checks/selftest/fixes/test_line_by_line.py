@@ -97,7 +97,9 @@ def fixed_in(path, *chosen):
 def lines_of(part):
     """Return each line of the blocks for the CIB, with what the page says will follow it."""
     lines = []
-    for block in re.findall(r"(?s)Pacemaker's configuration\n\nOn \w+:\n\n```sh\n(.*?)```", part):
+    of_drbd = r"(?:On [^\n]*\n\n```sh\n[^`]* require loaded all-drbd\n[^`]*```\n\n)?"
+    of_cib = rf"(?s)Pacemaker's configuration\n\n{of_drbd}On \w+:\n\n```sh\n(.*?)```"
+    for block in re.findall(of_cib, part):
         for line in block.replace("\\\n", "").splitlines()[1:-1]:
             if line.startswith(REACTION):
                 lines[-1][1].append(line.removeprefix(REACTION))

@@ -132,6 +132,16 @@ def test_drbd_loads_no_edit_of_somebody_else(node, old, new):
     assert (node.state(), node.calls) == (before, [])
 
 
+@pytest.mark.parametrize("has_other_edit", [False, True])
+def test_the_reload_of_drbds_agent_loads_no_edit_of_somebody_else(node, has_other_edit):
+    scores = Edit("param", "disk", "adjust_master_score", "0 0 1000 10000", "0 0 900 10000")
+    if has_other_edit:
+        change(node.files / "drbd.res", "ping-int 2", "ping-int 9")
+    check_error, _ = paste(node, scores)
+    assert ("DRBD runs mail otherwise than its files say" in check_error) == has_other_edit
+    assert (scores.new in node.cib.read_text()) != has_other_edit
+
+
 def test_drbd_loads_the_rest_if_its_peer_has_handed_it_a_part(node):
     change(node.files / "drbd.res", "protocol C", "protocol B")
     node.shell("drbdadm start-all")
