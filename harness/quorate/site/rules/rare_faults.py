@@ -207,7 +207,8 @@ def resync_target_promoted(site: Site) -> Hits:
     starts again on the other node.
 
     Type `crm_resource -r ID -p adjust_master_score -v "0 0 THIRD FOURTH"`. DRBD's agent then
-    reloads, and runs `drbdadm adjust` on each node.
+    reloads, and runs `drbdadm adjust` on each node. With an agent that cannot reload, the VM
+    restarts.
     """
     if not site.cib.whole:
         return
