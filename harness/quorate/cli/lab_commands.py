@@ -7,7 +7,6 @@ from typing import Annotated
 
 import typer
 from rich.console import Console
-from rich.table import Table
 from rich.text import Text
 
 from quorate.cli.options import (
@@ -77,13 +76,12 @@ def doctor(
     if as_json:
         print_json([asdict(finding) for finding in findings])
         raise typer.Exit(Exit.FAILED if lacking else Exit.OK)
-    table = Table(box=None, show_header=False, pad_edge=False)
-    for _ in ("verdict", "what", "detail"):
-        table.add_column(overflow="fold")  # a path that is cut is no remedy
+    verdict_width = max(len(finding.verdict) for finding in findings)
+    what_width = max(len(finding.what) for finding in findings)
+    console = Console(soft_wrap=True)  # a command with a line break cannot be pasted
     for finding in findings:
-        verdict = Text(finding.verdict, STYLES[finding.verdict])
-        table.add_row(verdict, Text(finding.what), Text(finding.detail))
-    Console().print(table)
+        verdict = Text(finding.verdict.ljust(verdict_width), STYLES[finding.verdict])
+        console.print(Text.assemble(verdict, f"  {finding.what:{what_width}}  {finding.detail}"))
     if lacking:
         raise typer.Exit(Exit.FAILED)
 

@@ -192,6 +192,12 @@ def test_help_has_a_short_name(quorate, option):
     assert "--json" in done.out
 
 
+def test_a_narrow_terminal_breaks_no_line_of_the_doctor(quorate, tmp_path, monkeypatch):
+    monkeypatch.setenv("COLUMNS", "30")
+    findings = json.loads(quorate("doctor", "--lab-dir", tmp_path, "--json").out)
+    assert len(quorate("doctor", "--lab-dir", tmp_path).out.splitlines()) == len(findings)
+
+
 def test_findings_are_there_for_a_script_too(quorate, tmp_path):
     done = quorate("doctor", "--lab-dir", tmp_path, "--json")
     found = {one["what"]: one["verdict"] for one in json.loads(done.out)}
