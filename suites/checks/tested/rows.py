@@ -10,7 +10,7 @@ from quorate.plan.plan import Plan
 from quorate.report.entry import longest_outages
 from quorate.runs.junit import NOT_RUN, cases
 from quorate.runs.result_store import results_of
-from quorate.runs.run_folder import FACTS, PLAN, check_run, read_values
+from quorate.runs.run_folder import FACTS, PLAN, check_run, read_values, unfinished
 
 from suites.checks.tested.designs import Design, features_of
 
@@ -44,8 +44,15 @@ def read(file: Path = FILE) -> list[Row]:
 
 
 def write(rows: Iterable[Row], file: Path = FILE) -> None:
-    """Write `rows` in order. Of several for one test on one design, the last one stays."""
-    latest = {(row.design, row.test): row for row in rows}
+    """Write `rows` in order. Of several for one test on one design, the last one stays.
+
+    A failure stays until another commit has run the test, so that a repeat cannot hide a race.
+    """
+    latest: dict[tuple[str, str], Row] = {}
+    for row in rows:
+        earlier = latest.get((row.design, row.test))
+        if not (earlier and earlier.verdict == "FAIL" and earlier.commit == row.commit):
+            latest[row.design, row.test] = row
     with file.open("w", encoding="utf-8", newline="") as lines:
         csv.writer(lines, lineterminator="\n").writerows([Row._fields, *sorted(latest.values())])
 
@@ -58,11 +65,12 @@ def rows_of_run(run: Path, design: Design, commit: str) -> Iterator[Row]:
     """
     check_run(run)
     _check_design(run, design)
-    acceleration = read_values(run / FACTS).get("profile", "")
-    blank = Row(design.name, "", "", acceleration=acceleration, commit=commit)
+    facts = read_values(run / FACTS)
+    blank = Row(design.name, "", "", acceleration=facts.get("profile", ""), commit=commit)
     results = [result for result in results_of(run) if result.test.startswith("suites/")]
     for result in results:
-        if not result.judged:
+        was_cut_off = result.test in unfinished(facts) and not result.is_valid
+        if was_cut_off or not result.judged:
             continue
         row = blank._replace(test=result.test, verdict=result.judged.verdict.upper())
         if outage := max(longest_outages(result.judged), default=None):

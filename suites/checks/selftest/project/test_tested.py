@@ -40,6 +40,12 @@ def test_a_later_result_replaces_the_earlier_one_of_its_design(tmp_path):
     assert rows.read(tmp_path / "results.csv") == [later, other]
 
 
+def test_a_pass_of_the_same_commit_hides_no_failure(tmp_path):
+    failure = Row("qdevice", CUT, "FAIL", commit="0123abcd")
+    rows.write([failure, failure._replace(verdict="PASS")], tmp_path / "results.csv")
+    assert rows.read(tmp_path / "results.csv") == [failure]
+
+
 def test_a_run_gives_rows_only_for_the_design_that_it_has_tested(tmp_path):
     run = night_of_0_8_0(tmp_path)
     (run / "plan.json").write_text(load().model_dump_json())
