@@ -30,7 +30,7 @@ _PLAN = typer.Option(metavar="FILE", help="A plan or a twin's folder, instead of
 _GUEST = typer.Option(
     metavar="NAME",
     show_default="those that the change concerns, and one on each node",
-    help="A VM of either side that the twin of your files boots; can be repeated.",
+    help="A VM of either side that your cluster's twin boots; can be repeated.",
 )
 _MINUTES = typer.Option(
     min=1,

@@ -76,8 +76,8 @@ def doctor(
     if as_json:
         print_json([asdict(finding) for finding in findings])
         raise typer.Exit(Exit.FAILED if lacking else Exit.OK)
-    verdict_width = max(len(finding.verdict) for finding in findings)
-    what_width = max(len(finding.what) for finding in findings)
+    verdict_width = max((len(finding.verdict) for finding in findings), default=0)
+    what_width = max((len(finding.what) for finding in findings), default=0)
     console = Console(soft_wrap=True)  # a command with a line break cannot be pasted
     for finding in findings:
         verdict = Text(finding.verdict.ljust(verdict_width), STYLES[finding.verdict])

@@ -133,7 +133,8 @@ def test_ignored_lines_give_no_answer_until_the_printed_option_accepts_them(quor
     )
     done = quorate("gate", "a.sh", "--against", "today")
     option = done.out.splitlines()[-2].partition(": ")[2].split()
-    assert (done.code, option[1]) == (10, "part:a.sh:1,part:a.sh:4,part:a.sh:5,part:a.sh:6")
+    lines = re.findall(r"part:a\.sh:(\d):[0-9a-f]{8}(?:,|$)", option[1])  # with each line's digest
+    assert (done.code, lines, option[1].count(",")) == (10, ["1", "4", "5", "6"], 3)
     assert quorate("gate", "a.sh", "--against", "today", *option).code == Exit.OK
     assert sum(bool(row["accepted_by"]) for row in stored()["rows"]) == 4
     page = Path("reports/latest/comparison.html").read_text()
