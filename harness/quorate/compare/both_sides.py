@@ -49,12 +49,15 @@ def _stayed_down(judged: Judgement) -> bool:
 
 
 def _end_at_same_wait(runs: Sequence[Judgement]) -> bool:
-    """Return whether all `runs` have failed at one wait, with the same parts of it missing."""
+    """Return whether all `runs` have failed at one wait, with the same parts of it missing.
+
+    A wait that is a limit or accepted does not count, because no unknown row would follow it.
+    """
     waits = {
         next((breach.detail for breach in run.breaches if breach.finding.is_of("expected")), "")
         for run in runs
     }
-    return len(waits) == 1 and "" not in waits
+    return len(waits) == 1 and "" not in waits and all(map(never_recovered, runs))
 
 
 class BothSides:

@@ -73,6 +73,20 @@ def test_a_later_wait_is_not_worse_if_the_old_cluster_never_came_that_far(came_b
     assert any(row.is_open and row.name.startswith("expected:") for row in outcome.rows)
 
 
+def test_an_accepted_wait_excuses_no_vm_that_newly_stays_down():
+    def with_accepted_wait(run):
+        breach = run.breaches[0].model_copy(update={"verdict": Verdict.ACCEPTED})
+        verdict = Verdict.FAIL if run.broken[1:] else Verdict.ACCEPTED
+        changes = {"verdict": verdict, "broken": run.broken[1:], "breaches": (breach,)}
+        return run.model_copy(update=changes)
+
+    before, after = (
+        with_accepted_wait(ended_at("no guest moves", dc="east", outage_s=5.0, is_over=is_over))
+        for is_over in (True, False)
+    )
+    assert outcome_of("test_ping", [before] * 2, [after] * 2).worse
+
+
 def test_runs_on_different_clocks_say_which_rates_differ():
     slow, fast = (failed().model_copy(update={"clock_rate": rate}) for rate in (0.1, 0.9))
     [row] = outcome_of("test_cut", [slow], [fast]).rows
