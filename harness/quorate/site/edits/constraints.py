@@ -19,7 +19,12 @@ def added_constraint(site: Site, tag: str, wanted_id: str, attributes: dict[str,
     stated = {"id": constraint_id} | {key: text for key, text in attributes.items() if text}
     if tag == "rsc_order":
         stated["kind"] = "Mandatory"
-    return Edit("constraint", "", constraint_id, "", _xml(etree.Element(tag, stated)))
+    return added_element(etree.Element(tag, stated))
+
+
+def added_element(constraint: Element) -> Edit:
+    """Return the edit that adds `constraint`, whose ids must be free."""
+    return Edit("constraint", "", constraint.get("id", ""), "", _xml(constraint))
 
 
 def deleted_constraint(site: Site, constraint_id: str) -> Edit:

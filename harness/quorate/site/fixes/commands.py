@@ -156,7 +156,7 @@ def _constraint_command(edit: Edit, tool: Tool) -> list[str]:
 
 
 def statement(constraint: etree._Element, tool: Tool) -> str:
-    """Return a mandatory `constraint` in the words of pcs or crmsh; "" for any other one."""
+    """Return `constraint` in the words of pcs or crmsh; "" unless these say exactly that."""
     unsaid = {str(key): str(value) for key, value in constraint.items()}
     name = unsaid.pop("id")
     if constraint.tag == "rsc_order" and unsaid.pop("kind", "") == "Mandatory":
@@ -165,6 +165,8 @@ def statement(constraint: etree._Element, tool: Tool) -> str:
         words = _colocation(name, unsaid, tool)
     elif constraint.tag == "rsc_location" and "node" in unsaid:
         words = _location(name, unsaid, tool)
+    elif constraint.tag == "rsc_location" and unsaid.keys() == {"rsc"} and len(constraint) == 1:
+        return _location_by_rule(name, unsaid["rsc"], constraint[0], tool)
     else:
         return ""
     return "" if unsaid or len(constraint) else " ".join(words.split())
@@ -198,6 +200,37 @@ def _location(name: str, unsaid: dict[str, str], tool: Tool) -> str:
     if tool == "pcs":
         return f"location add {name} {resource} {node} {score} {option}"
     return f"location {name} {resource} {option} {score.replace('INFINITY', 'inf')}: {node}"
+
+
+def _location_by_rule(name: str, resource: str, rule: etree._Element, tool: Tool) -> str:
+    """Return the location `name` in the syntax of `tool`; "" unless its `rule` is a plain one."""
+    unsaid = {str(key): str(value) for key, value in rule.items() if key != "id"}
+    score = unsaid.pop("score", "")
+    role = _take_option(unsaid, "role")
+    operator = unsaid.pop("boolean-op", "and")
+    comparisons = [_comparison(expression) for expression in rule]
+    if unsaid or not (score and comparisons and all(comparisons)):
+        return ""
+    condition = f" {operator} ".join(comparisons)
+    if tool == "pcs":
+        words = f"location {resource} rule constraint-id={name} score={score} {role} {condition}"
+    else:
+        words = f"location {name} {resource} rule {role} {score.replace('INFINITY', 'inf')}: "
+        words += condition
+    return " ".join(words.split())
+
+
+def _comparison(expression: etree._Element) -> str:
+    """Return a rule's `expression` as pcs and crmsh write it; "" unless it is a plain one."""
+    match {key: value for key, value in expression.items() if key != "id"}:
+        case {"operation": operation, "attribute": attribute, "value": value, **rest} if not rest:
+            words = [attribute, operation, value]
+        case {"operation": operation, "attribute": attribute, **rest} if not rest:
+            words = [operation, attribute]
+        case _:
+            return ""
+    is_plain = all(re.fullmatch(r"\w[\w-]*", str(word), re.ASCII) for word in words)
+    return " ".join(map(str, words)) if is_plain else ""
 
 
 def _take_option(unsaid: dict[str, str], key: str) -> str:

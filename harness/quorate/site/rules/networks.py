@@ -4,14 +4,14 @@ from functools import partial
 from ipaddress import IPv4Network, IPv6Network, ip_network
 
 from quorate.site.corosync.networks import hosts
-from quorate.site.edits.cib import bounded, cib_value, free_id
+from quorate.site.edits import ping_bonus
+from quorate.site.edits.cib import bounded, cib_value
 from quorate.site.edits.fix import Edits, FixLabel
 from quorate.site.names import quotable
 from quorate.site.pacemaker import locations, node_attributes
 from quorate.site.pacemaker.ping import ping_round_s
 from quorate.site.read.cib import INFINITY, Resource, score
-from quorate.site.read.xml import Element
-from quorate.site.remedy import Code, Names
+from quorate.site.rules import proofs
 from quorate.site.rules.corosync import ring_entries
 from quorate.site.rules.hit import Hit, Hits, Subject
 from quorate.site.rules.likely_needs import with_companions
@@ -21,15 +21,17 @@ from quorate.site.site import Site
 Network = IPv4Network | IPv6Network
 AGENT_S = 2
 """What the ping agent may need beside its pings."""
-LEAST_BONUS = 1000
-"""Above a usual preference for a node, and below what DRBD gives a replica with current data."""
+BONUS = FixLabel(
+    "Prefer the nodes that reach a ping target, instead of banning the others",
+    "The resource stays on a node without network if no other node can take it.",
+)
 DAMPEN = FixLabel(
     "Raise `dampen`, so that all nodes have pinged before anything moves",
     "A VM takes longer to leave a node without network. The ping resource reloads or restarts.",
 )
 
 
-@rule("error", stops="nothing")
+@rule("error", stops="nothing", fix=BONUS, proved_by=proofs.LOST_PING_TARGET)
 def ping_stops_everything(site: Site) -> Hits:
     """A ping rule has the score -INFINITY.
 
@@ -48,35 +50,13 @@ def ping_stops_everything(site: Site) -> Hits:
             is_ban = score(element.get("score")) <= -INFINITY
             if is_ban and node_attributes.read_by(element) & ping_attributes:
                 location_id = location.get("id", "")
-                names = _names_for_bonus(site, location, element)
-                yield Hit(site.cib.at(element), location_id, Subject(location_id), names=names)
-
-
-def _names_for_bonus(site: Site, location: Element, ban: Element) -> Names:
-    """Return the names for the commands that replace `location`, with its rule `ban`, by a bonus.
-
-    No command applies if the constraint does more than that, or if a bonus would allow a node.
-    """
-    resource, (attribute, *others) = location.get("rsc", ""), node_attributes.read_by(ban)
-    is_opt_in = site.options["symmetric-cluster"].off
-    if others or not resource or len(location) > 1 or is_opt_in:
-        return {"BAN": None}
-    members = [member for member in site.resources if resource in (member.id, member.top)]
-    moving = {member.id for member in members}
-    for member in members:
-        moving |= {end.id for end in site.constraints.requirements.leaders(member.id)}
-    stickiness = sum(site.cib.resources[name].meta["resource-stickiness"].number for name in moving)
-    bonus = LEAST_BONUS + max(stickiness, 0)
-    role = quotable(ban.get("role") or location.get("role") or "")
-    for_role = f"role={role}" if role.isalpha() and role != "Started" else ""
-    return {
-        "BAN": location.get("id") if bonus < INFINITY else None,
-        "NEW": free_id(site, f"{resource}-prefers-network"),
-        "RESOURCE": resource,
-        "NAME": attribute,
-        "SCORE": Code(f"{bonus} {for_role}".strip()),
-        "BONUS": Code(f"{for_role} {bonus}".strip()),
-    }
+                yield Hit(
+                    site.cib.at(element),
+                    location_id,
+                    Subject(location_id),
+                    names=ping_bonus.names_for_remedy(site, location, element),
+                    edits=partial(ping_bonus.in_place_of_ban, site, location, element),
+                )
 
 
 @rule("warning", fix=DAMPEN)

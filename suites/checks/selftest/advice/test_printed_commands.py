@@ -83,8 +83,17 @@ def test_after_the_ping_fix_a_vm_follows_the_network_and_never_stops_for_it(
         assert [node for name, node in cluster.active if name == "mail"] == ["west"]
 
 
-def test_a_ping_ban_that_does_more_gets_no_command_that_deletes_it(quorate, tmp_path):
-    edited(tmp_path, PING_BAN, "crm.txt | lte 0 | lte 0 or site eq far")
+@pytest.mark.parametrize(
+    "more",
+    [
+        "crm.txt | lte 0 | lte 0 or site eq far",
+        "crm.txt | lte 0 | lt 2000",  # the node must reach both targets
+        "crm.txt | lte 0 | ne 1000",
+        "crm.txt | | property symmetric-cluster=false",
+    ],
+)
+def test_a_ping_ban_that_does_more_gets_no_command_that_deletes_it(quorate, tmp_path, more):
+    edited(tmp_path, PING_BAN, more)
     assert commands_in(quorate("check", tmp_path, "--no-forecast").out, "ping-stops") == []
 
 

@@ -47,7 +47,7 @@ CASES = {
 FORMS = """fencing-gives-up startup-fencing-off fence-race utilization-ignored node-in-standby
     failures-never-expire monitor-missing role-not-monitored timeout-short monitor-waits-for-attrd
     order-missing stop-order-missing colocation-missing replica-on-node-without-disk
-    move-not-cleared"""
+    move-not-cleared ping-stops-everything"""
 """Together they have each command of pcs and crmsh."""
 
 
