@@ -14,7 +14,7 @@ from quorate.cli.options import Json, Page, app, output_file
 from quorate.cli.output import print_json, progress, write
 from quorate.errors import Exit, InputError, LabError, one_line
 from quorate.outputs import SARIF
-from quorate.report import site_check as report, site_data, site_fixes, site_words
+from quorate.report import failover_verdict, site_check as report, site_data, site_fixes
 from quorate.report.site_instructions import fixes_command
 from quorate.site.check.check import STDIN, BrokenRule, Checked, check, clusters
 from quorate.site.check.compare import Difference, both_sides, compare
@@ -170,7 +170,7 @@ def _print_checks(sites: list[Checked], difference: Difference | None, view: rep
     if view.with_verdict and (len(sites) > 1 or len(lines) > report.SCREEN):
         for checked in sites:
             cluster = f"{checked.site.files.name}: " if len(sites) > 1 else ""
-            lines += report.wrapped([cluster + site_words.conclusion(checked)], 0)
+            lines += report.wrapped([cluster + failover_verdict.conclusion(checked)], 0)
     write("\n".join(map(one_line, lines)).rstrip("\n"))
 
 

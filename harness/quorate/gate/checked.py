@@ -9,7 +9,7 @@ from quorate.compare.promises import NOISE
 from quorate.judge.derived_limits import limit_at
 from quorate.judge.limits import in_force
 from quorate.judge.waits import waits
-from quorate.report import site_words
+from quorate.report import forecast_words
 from quorate.risks.risk import greatest_value
 from quorate.runs.rows import Row, Standing, row_detail, row_name
 from quorate.site.check.check import BrokenRule, Checked, Spot
@@ -93,7 +93,7 @@ def _row_of_action(action: Action, old: Checked) -> Row:
     resource = old.site.cib.resources.get(action.resource)
     is_fence_device = bool(resource and resource.is_fence_device)
     stays_stopped = action.what == "stops" and not action.after and not is_fence_device
-    event = site_words.action_title(action)
+    event = forecast_words.action_title(action)
     return Row(
         row_name(action.what, action.resource),
         Standing.WORSE if stays_stopped else Standing.NOT_WORSE,
@@ -161,8 +161,8 @@ def _row_of_forecast(worse: Worse) -> Row:
         if room.left_mib < 0 and not lines
     )
     rest = Worse(worse.before, replace(after, memory_mib={}, headroom={}))
-    lines += site_words.new_in_forecast(rest)
-    text = f"{site_words.event(after)}: {named(lines, 2)}"
+    lines += forecast_words.new_in_forecast(rest)
+    text = f"{forecast_words.event(after)}: {named(lines, 2)}"
     detail = row_detail(",".join(after.nodes), [after.event, *worse.harms])
     if worse.is_sure:
         return Row(row_name("forecast", after.event), Standing.WORSE, text, detail=detail)

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass, field
 
-from quorate.report import site_words
+from quorate.report import failover_verdict
 from quorate.site.check.check import BrokenRule, Checked
 from quorate.site.edits.fix import Edit
 from quorate.site.rules.catalogue import SEVERITIES
@@ -53,9 +53,11 @@ def by_urgency(checked: Checked) -> list[BrokenRule]:
     """
     findings = checked.of(*SEVERITIES)
     causes = {rule for f in findings for spot in f.remarks for rule in spot.fix.follows}
-    worst_cut = site_words.worst_power_cut(checked)
-    worst_reasons = site_words.services_down(checked, worst_cut)[0].causes if worst_cut else ()
-    obstacles = site_words.obstacles_by_version(checked)
+    worst_cut = failover_verdict.worst_power_cut(checked)
+    worst_reasons = (
+        failover_verdict.services_down(checked, worst_cut)[0].causes if worst_cut else ()
+    )
+    obstacles = failover_verdict.obstacles_by_version(checked)
 
     def rank(finding: BrokenRule) -> int:
         """Return the class of `finding`. Within a class, the catalogue has the order."""
@@ -104,7 +106,7 @@ def _add_fix(finding: BrokenRule, changes: list[Change]) -> None:
 
 def first_change(checked: Checked) -> str:
     """Return the sentence that names the most urgent change; "" if none is urgent."""
-    if not (checked.of("error", "warning") or site_words.obstacles_by_version(checked)):
+    if not (checked.of("error", "warning") or failover_verdict.obstacles_by_version(checked)):
         return ""
     changes = changes_of(checked)
     verb = "Change" if changes[0].edits else "Fix"

@@ -8,7 +8,13 @@ from datetime import datetime
 from pathlib import Path
 lazy from importlib.metadata import version
 
-from quorate.report import site_changes, site_words as words
+from quorate.report import (
+    failover_verdict,
+    forecast_words,
+    inventory_words,
+    site_changes,
+    site_words as words,
+)
 from quorate.report.manual import Section, sections
 from quorate.report.site_changes import Change
 from quorate.report.site_instructions import (
@@ -20,6 +26,7 @@ from quorate.report.site_instructions import (
 from quorate.site.check.check import BrokenRule, Checked
 from quorate.site.check.compare import Difference
 from quorate.site.fixes.words import listed
+from quorate.site.forecast.forecast import Forecast
 from quorate.site.rules.catalogue import SEVERITIES
 from quorate.site.rules.rule import Rule
 lazy from quorate.report.rendering import write_html
@@ -97,20 +104,20 @@ def _head(checked: Checked, difference: Difference | None, view: View) -> Iterat
     """Yield the first lines: the counts, the verdict, what was not read, and the first change."""
     yield f"{words.name(checked, difference)}: {words.result([checked], difference)}"
     if view.with_verdict:
-        yield from wrapped([words.conclusion(checked)], 2)
+        yield from wrapped([failover_verdict.conclusion(checked)], 2)
     unread = [f"  Not read: {line}" for line in words.not_read(checked, difference)]
     yield from unread[:PLACES]
     if unread[PLACES:]:
         yield f"  and {len(unread) - PLACES} more; --page and --json have all"
     if not (difference or unread):
         yield from wrapped([site_changes.first_change(checked)], 2)
-    yield from wrapped(words.without_version(checked), 2)
+    yield from wrapped(failover_verdict.without_version(checked), 2)
 
 
 def _is_explained(checked: Checked, change: Change, view: View) -> bool:
     """Return whether `view` has the instructions for `change`, and explains its findings."""
     severities = {*view.explained} if checked.of("error") else {*view.explained, "warning"}
-    obstacles = words.obstacles_by_version(checked)
+    obstacles = failover_verdict.obstacles_by_version(checked)
     return not view.is_short or any(
         finding.rule.severity in severities or finding in obstacles for finding in change.findings
     )
@@ -168,19 +175,27 @@ def instruction_lines(instructions: Iterable[Instruction], indent: int) -> Itera
         yield from (" " * (indent + 4) + command for command in commands)
 
 
+def _is_power_cut_or_harmful_standby(forecast: Forecast) -> bool:
+    """Return whether `forecast` is that of a power cut, or of a standby with an outage."""
+    if forecast.event == "standby":
+        return any(map(forecast_words.is_alarm, forecast_words.outcome(forecast)))
+    return forecast.event == "power"
+
+
 def _forecast_section(checked: Checked, view: View) -> Iterator[str]:
     """Yield the section "Forecast". The short form has the power cuts, and a standby that harms."""
     forecasts = [
         forecast
         for forecast in checked.forecasts
-        if not view.is_short
-        or forecast.event == "power"
-        or (forecast.event == "standby" and any(map(words.is_alarm, words.outcome(forecast))))
+        if not view.is_short or _is_power_cut_or_harmful_standby(forecast)
     ]
     if forecasts:
         yield from ("", "Forecast")
     for forecast in forecasts:
-        yield from (f"  {words.event(forecast)}", *wrapped(words.outcome(forecast), 4))
+        yield from (
+            f"  {forecast_words.event(forecast)}",
+            *wrapped(forecast_words.outcome(forecast), 4),
+        )
 
 
 def _last_sections(checked: Checked, view: View) -> Iterator[str]:
@@ -190,7 +205,7 @@ def _last_sections(checked: Checked, view: View) -> Iterator[str]:
         return
     if precautions := words.about_precautions(checked):
         yield from ("", "Precautions", *wrapped(precautions[:1], 2), *wrapped(precautions[1:], 4))
-    if inventory := words.overview(checked):
+    if inventory := inventory_words.overview(checked):
         lines = [f"{title}: {line}" for title, line in inventory.items()]
         yield from ("", "The cluster", *wrapped(lines, 2))
 
@@ -199,10 +214,13 @@ def _change_sections(difference: Difference) -> Iterator[str]:
     """Yield the sections on what the change `difference` does, and which forecasts get worse."""
     if difference.actions is None:
         return
-    yield from ("", "When it is applied", *wrapped(words.actions(difference.actions), 2))
+    yield from ("", "When it is applied", *wrapped(forecast_words.actions(difference.actions), 2))
     yield from ("", "Forecasts that get worse" if difference.worse else "No forecast gets worse")
     for worse in difference.worse:
-        yield from (f"  {words.event(worse.after)}", *wrapped(words.worsening(worse), 4))
+        yield from (
+            f"  {forecast_words.event(worse.after)}",
+            *wrapped(forecast_words.worsening(worse), 4),
+        )
 
 
 def rule_lines(rule: Rule) -> Iterator[str]:
@@ -254,6 +272,9 @@ def write_check(
         "sites": sites,
         "difference": difference,
         "words": words,
+        "failover_verdict": failover_verdict,
+        "forecast_words": forecast_words,
+        "inventory_words": inventory_words,
         "changes_of": site_changes.changes_of,
         "first_change": site_changes.first_change,
         "instructions_for": instructions_for,

@@ -6,7 +6,7 @@ from dataclasses import asdict
 from urllib.parse import quote
 
 from quorate.programs.quorate_edit.edit import Stop
-from quorate.report.site_words import overview
+from quorate.report.inventory_words import overview
 from quorate.site.check.check import BrokenRule, Checked, Spot
 from quorate.site.check.compare import Difference
 from quorate.site.edits.fix import Fix

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from quorate.errors import one_line
 from quorate.programs.quorate_edit.edit import IN_CIB
-from quorate.report import site_words
+from quorate.report import forecast_words, site_words
 from quorate.report.site_changes import Change
 from quorate.report.site_check import instruction_lines, wrapped
 from quorate.report.site_instructions import Instruction, instructions_for, instructions_in
@@ -79,7 +79,7 @@ def written_steps(fixed: Fixed) -> list[Step]:
     cluster = present(site).began if fixed.route else Moment()
     absent = {*cluster.offline, *cluster.unclean}
     reactions = {
-        edit: [*map(one_line, site_words.actions(actions))]
+        edit: [*map(one_line, forecast_words.actions(actions))]
         for edit, actions in (fixed.route.actions if fixed.route else {}).items()
     }
     return steps_of(
@@ -163,7 +163,7 @@ def _effects(fixed: Fixed, steps: Sequence[Step]) -> list[str]:
         ]
         actions = [*dict.fromkeys(on_the_way or fixed.difference.actions or ())]
         if actions or not any(edit.is_for_sbd for edit in edits):
-            lines += site_words.actions(actions)
+            lines += forecast_words.actions(actions)
     elif any(edit.kind in IN_CIB for edit in edits):
         lines.append(NOT_ASKED)
     lines += dict.fromkeys(block.effect for step in steps for block in step.run if block.effect)

@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 from lxml import etree
-from quorate.report import site_monitor, site_words
+from quorate.report import forecast_words, site_monitor
 from quorate.site.check.check import check
 from quorate.site.collect.collect import Login, as_files, fetch
 from quorate.site.monitor import monitor
@@ -50,7 +50,7 @@ class Decaying:
         assert rule in {alert.rule for alert in health.alerts}
         cuts = (one for one in check(as_files(visits, "lab")).forecasts if one.event == "power")
         forecast = next(one for one in cuts if one.nodes == (self.home.name,))
-        print(site_words.event(forecast), *site_words.outcome(forecast), sep="\n  ")
+        print(forecast_words.event(forecast), *forecast_words.outcome(forecast), sep="\n  ")
         return forecast
 
     def cut_power(self):

@@ -2,7 +2,7 @@
 
 import pytest
 from lxml import etree
-from quorate.report.site_words import actions
+from quorate.report.forecast_words import actions
 from quorate.site.check.check import clusters
 from quorate.site.forecast.simulation import present
 from quorate.site.forecast.transition import follow_change

@@ -9,7 +9,7 @@ import pytest
 from lxml import html
 from quorate.errors import Exit
 from quorate.paths import CHECKOUT
-from quorate.report.site_words import actions
+from quorate.report.forecast_words import actions
 from quorate.site.check.check import clusters
 from quorate.site.forecast import transition
 from quorate.site.forecast.simulation import present

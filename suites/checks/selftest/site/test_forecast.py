@@ -3,7 +3,7 @@
 from pathlib import Path
 
 import pytest
-from quorate.report.site_words import event, outcome
+from quorate.report.forecast_words import event, outcome
 
 from suites.checks.selftest.site.example import EXAMPLE, OF_THE_OLD_LAB, THIRD, checked, edited
 

@@ -1,7 +1,7 @@
 """The present state of a cluster is told, and the forecast starts from it."""
 
 import pytest
-from quorate.report.site_words import overview
+from quorate.report.inventory_words import overview
 from quorate.site.drbd import replica_states
 from quorate.site.fencing import levels as fencing
 from quorate.site.forecast import forecast

@@ -1,7 +1,7 @@
 """Each disk, device and file of a VM gets one answer, which the check and the forecast use."""
 
 import pytest
-from quorate.report import site_words
+from quorate.report import forecast_words
 from quorate.site.read.files import find
 from quorate.site.rules.catalogue import RULES
 from quorate.site.site import Site
@@ -104,7 +104,7 @@ def test_a_device_that_needs_nothing_of_its_node_is_no_part(tmp_path):
 
 def test_the_forecast_names_the_disk_that_stays_behind(tmp_path):
     cut = checked(with_devices(tmp_path, IMAGE)).forecasts[0]
-    [alarm] = filter(site_words.is_alarm, site_words.outcome(cut))
+    [alarm] = filter(forecast_words.is_alarm, forecast_words.outcome(cut))
     assert alarm.endswith("old data: no resource moves the disk /srv/images/b.qcow2")
 
 
@@ -151,7 +151,7 @@ def test_vms_that_can_meet_need_their_own_ports(tmp_path, mail, shop, edits, ref
 
 def test_the_forecast_names_the_keys_that_a_stop_deletes(tmp_path):
     cut = checked(with_devices(tmp_path, tpm(folder="/srv/images/tpm"), *NFS)).forecasts[0]
-    assert "mail loses the TPM state in /srv/images/tpm" in " ".join(site_words.outcome(cut))
+    assert "mail loses the TPM state in /srv/images/tpm" in " ".join(forecast_words.outcome(cut))
 
 
 def test_the_comment_that_libvirt_writes_is_no_unread_line(tmp_path):

@@ -6,7 +6,8 @@ from quorate.fixtures import real_memory
 from quorate.gate.checked import rows_of_check
 from quorate.plan.sizes import Sizes
 from quorate.report import site_check
-from quorate.report.site_words import conclusion, event, outcome
+from quorate.report.failover_verdict import conclusion
+from quorate.report.forecast_words import event, outcome
 from quorate.site.check.check import clusters
 from quorate.site.check.compare import compare
 from quorate.site.forecast.simulation import present

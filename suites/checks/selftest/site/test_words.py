@@ -1,7 +1,7 @@
 """Which lines of a check a page marks as an outage."""
 
 from quorate.paths import CHECKOUT
-from quorate.report.site_words import is_alarm, outcome
+from quorate.report.forecast_words import is_alarm, outcome
 from quorate.site.check.check import check, clusters
 
 
