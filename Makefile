@@ -8,8 +8,8 @@ FILES ?=
 BIN := .venv/bin
 OPTIONS :=
 BELOW :=
-# What `check`, `explain` and `collect` import, and what installs Quorate. All of it comes as wheels.
-LIGHT := jinja2 lxml markdown-it-py pydantic ruamel-yaml typer webencodings editables hatchling
+# What `check`, `explain`, `collect` and `init` import, and what installs Quorate. All of it comes as wheels.
+LIGHT := jinja2 lxml markdown-it-py psutil pydantic ruamel-yaml typer webencodings editables hatchling
 # Python compiles a module at its first import, and keeps the result. Compiling all of them takes a
 # third of pip's time. Images of containers often forbid keeping it; each process would then compile
 # all that it imports, for 2 s.

@@ -19,6 +19,8 @@ lazy from quorate.cli.in_tree import hand_over
 
 OF_SITE = {"check", "collect", "explain", "fence-peer", "monitor", "programs", "rules"}
 """Commands that never need the Debian tree."""
+OF_LIGHT = (*sorted(OF_SITE), "init", "twin")
+"""Commands that work without the libraries of the lab."""
 OF_NO_COMMAND = {"-h", "--help", "--version"}
 CLEANING_UP = {"gate", "night", "explore", "check", "explain", "monitor", "twin", "init"}
 """Commands that start several runs, or have scratch folders. Any signal lets them clean up."""
@@ -52,8 +54,9 @@ def load_installed() -> Exit:
     word = _command_word() or "--help"
     if word in OF_NO_COMMAND and (word == "--version" or not lacks_lab()):
         return Exit.OK
+    offered = OF_LIGHT if lacks_lab() else FUNCTIONS
     try:
-        load([word] if word in FUNCTIONS else FUNCTIONS)
+        load([word] if word in FUNCTIONS else offered)
     except ModuleNotFoundError as error:
         if word in FUNCTIONS:
             return _explain(error)

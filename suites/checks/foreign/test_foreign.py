@@ -93,6 +93,8 @@ def test_a_user_checks_and_explains_from_a_wheel(run):
     said = run("~/light/bin/quorate explain /srv/stop_times_out --page ~/page.html", as_user=True)
     assert "pcmk-1 was fenced" in said
     assert "crm_simulate is not installed, so " in said
+    project = "~/light/bin/quorate init ~/mine --from examples/cluster-with-mistakes"
+    assert "A new project is in" in run(project, as_user=True)
     [line] = run("~/light/bin/quorate up", Exit.LAB, as_user=True).splitlines()
     assert "this is the light installation" in line
 

@@ -5,6 +5,8 @@ import runpy
 import shlex
 import subprocess
 import sys
+import tomllib
+from importlib.metadata import packages_distributions
 
 import pytest
 import quorate as q
@@ -89,6 +91,20 @@ def test_without_the_libraries_of_the_lab_there_is_help_and_a_way_out(quorate, m
     done = quorate("twin")
     done.refuses("this is the light installation. Install the whole one", Exit.LAB)
     assert done.err.startswith("quorate: `quorate twin` needs the whole installation")
+
+
+def test_the_light_installation_has_each_library_that_a_new_twin_needs(tmp_path):
+    light = tomllib.loads((CHECKOUT / "light/pyproject.toml").read_text())["project"]
+    whole = tomllib.loads((CHECKOUT / "pyproject.toml").read_text())["project"]
+    only_whole = {*whole["dependencies"]} - {*light["dependencies"]}
+    of_lab = {re.split("[<>=;[]", name)[0] for name in only_whole} - {"rich"}  # typer brings it
+    modules = [module for module, names in packages_distributions().items() if of_lab & {*names}]
+    assert "vagrant" in modules
+    program = f"""import sys; sys.modules |= dict.fromkeys({modules})
+from quorate.cli.main import main; main()"""
+    init = ["init", tmp_path / "mine", "--from", CHECKOUT / "examples/cluster"]
+    subprocess.run([sys.executable, "-c", program, *init], cwd=tmp_path, check=True)
+    assert (tmp_path / "mine/twin/plan.yml").exists()
 
 
 def test_a_light_installation_advises_only_what_it_can_do(quorate, monkeypatch, tmp_path):
