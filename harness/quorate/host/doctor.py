@@ -90,7 +90,7 @@ def acceleration(state: State) -> Requirement:
     Both ways work; emulation is slower.
     """
     if reason := accel.plain_reason():
-        return Requirement("acceleration", Verdict.OK, f"tcg, since {reason}")
+        return Requirement("acceleration", Verdict.OK, f"emulation (TCG), since {reason}")
     if os.geteuid():
         return Requirement("acceleration", Verdict.NOTE, "not tried: needs root")
     image = built(state, "node")
@@ -100,8 +100,9 @@ def acceleration(state: State) -> Requirement:
         reason = accel.why_not_kvm(state, image)
     except (OSError, LabError) as error:
         return Requirement("acceleration", Verdict.NOTE, f"not tried: {error}")
-    detail = f"tcg, since {reason}" if reason else "kvm: a node under it can start a guest"
-    return Requirement("acceleration", Verdict.OK, detail)
+    if reason:
+        return Requirement("acceleration", Verdict.OK, f"emulation (TCG), since {reason}")
+    return Requirement("acceleration", Verdict.OK, "KVM, and a node can start a VM inside it")
 
 
 def speed(plan_file: Path, state: State | None = None) -> Requirement:
@@ -137,5 +138,6 @@ def lab(state: State) -> Requirement:
     status = "down" if init is None else f"up, pid {init.pid}{', kept' if persistent else ''}"
     # checkpoint.py writes the manifest last. It imports libvirt, so its constant is repeated here.
     saved = (state.checkpoint / "manifest.json").exists()
-    detail = f"{state.name} is {status}; {'a' if saved else 'no'} checkpoint"
+    next_run = "restores its saved cluster" if saved else "builds the cluster"
+    detail = f"{state.name} is {status}; a new start {next_run}"
     return Requirement("lab", Verdict.OK, detail)

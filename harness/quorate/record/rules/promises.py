@@ -89,7 +89,7 @@ def redundant(f: Finding, *, objective: str, spared_s: float = 0.0) -> str:
 def unended_reads(f: Finding, *, resolution_s: float) -> str:
     """Word the finding that an outage of reads, pings or writes was not over at the end."""
     outage = f"an outage of {f.length_s:.2f} s (± {resolution_s:.2f} s)"
-    return f"{f.subject} {_service_word(f)}: {outage}, and not over"
+    return f"{f.subject} {_service_word(f)}: {outage} that had not ended when the test did"
 
 
 unended_echoes = rule("unended.echoes", TIMING | By.FAULT_LEFT, period="lasted")(

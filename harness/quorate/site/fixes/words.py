@@ -30,7 +30,8 @@ def advice(site: Site, fix: Fix) -> str:
         word = _to_type if kind == "typed" else _to_write
         sentences += word(site, [*alike])
     if is_shortened:
-        sentences.append(f"`quorate check --fixes` has {len(edits) - MOST} more.")
+        left = len(edits) - MOST
+        sentences.append(f"`quorate check` on your cluster's files has the other {left} changes.")
     return " ".join([*sentences, fix.price]).strip()
 
 

@@ -114,7 +114,7 @@ def test_acceleration_is_tried_with_the_newest_image_and_builds_none(monkeypatch
         (state.images / name).mkdir(parents=True)
         os.utime(state.images / name, (1000 - age, 1000 - age))
     monkeypatch.setattr("quorate.lab.accel.why_not_kvm", lambda _, image: image.folder.name)
-    assert doctor.acceleration(state).detail == "tcg, since node-image-new"
+    assert doctor.acceleration(state).detail == "emulation (TCG), since node-image-new"
     assert doctor.acceleration(state).verdict is Verdict.OK
 
 
@@ -140,11 +140,11 @@ def test_the_speed_is_told_with_the_rate_of_the_next_run(
 
 def test_a_lab_is_seen_with_its_checkpoint_and_left_alone(state):
     """Looking makes no folder."""
-    assert doctor.lab(state).detail == "default is down; no checkpoint"
+    assert doctor.lab(state).detail == "default is down; a new start builds the cluster"
     assert not state.folder.exists()
     state.checkpoint.mkdir(parents=True)
     (state.checkpoint / "manifest.json").touch()
-    assert doctor.lab(state).detail == "default is down; a checkpoint"
+    assert doctor.lab(state).detail == "default is down; a new start restores its saved cluster"
 
 
 def test_a_report_has_the_ends_of_the_logs_and_no_secret(state, tmp_path, monkeypatch):

@@ -32,7 +32,8 @@ def echoed(until_s, *silent):
 def test_a_service_that_does_not_answer_again_fails_whatever_an_objective_asks(
     events, service, length
 ):
-    assert sentences(unended(record(events))) == [f"{service}: an outage of {length}, and not over"]
+    sentence = f"{service}: an outage of {length} that had not ended when the test did"
+    assert sentences(unended(record(events))) == [sentence]
 
 
 @pytest.mark.parametrize(
