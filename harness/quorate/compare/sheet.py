@@ -21,7 +21,7 @@ ADVICE = {
     Exit.FAILED: "Do not apply the change.",
     Exit.INVALID: "Do not sign yet. It is not known whether the change does harm.",
 }
-ONLY_IF_ACCEPTED = "Sign only if you accept that too."
+ONLY_IF_ACCEPTED = "Sign only if you too accept what is worse."
 
 
 class Sheet:
