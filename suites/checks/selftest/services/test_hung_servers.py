@@ -22,7 +22,8 @@ def ask(monkeypatch):
     """Returns whether each of three probes found the server up."""
 
     async def ask(protocol, serve, scheme, tls):
-        async with await asyncio.start_server(serve, "127.0.0.1", 0, ssl=tls) as server:
+        # `async with` would wait until each hung server has answered.
+        with closing(await asyncio.start_server(serve, "127.0.0.1", 0, ssl=tls)) as server:
             port = server.sockets[0].getsockname()[1]
             monkeypatch.setitem(USUAL_PORTS, port, protocol)
             probe = Probed(probe=f"{scheme}://127.0.0.1:{port}")
