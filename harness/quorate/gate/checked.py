@@ -1,14 +1,9 @@
-"""The rows that need no lab: the findings and forecasts of the check, and the limits."""
+"""The rows that need no lab: the findings and forecasts of the check."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from pathlib import Path
 
 from quorate.build.sides import Sides
-from quorate.compare.promises import NOISE
-from quorate.judge.derived_limits import limit_at
-from quorate.judge.limits import in_force
-from quorate.judge.waits import waits
 from quorate.report import forecast_words
 from quorate.risks.risk import greatest_value
 from quorate.runs.rows import Row, Standing, row_detail, row_name
@@ -26,17 +21,8 @@ from quorate.site.forecast.transition import Action
 from quorate.survival.node_memory import Headroom, headroom_in_words
 from quorate.text import named
 
-LIMITS = "limits"
-"""The name of a row. Once it is accepted, the limits follow the new timers."""
 MEMORY = "forecast:memory"
 """The row of VMs that need more of a node whose memory no file states."""
-OUTAGES = {
-    "power_cut": "a failover",
-    "guest_crash": "the restart of a crashed VM",
-    "stalled_disk": "a write to a stalled disk",
-    "replication_loss": "a write after a cut of the replication",
-    "lan_loss": "a move after the loss of the LAN",
-}
 PROMISES = {
     "verify-alg": "without verify-alg, nobody can compare the replicas",
     "fast resync": "a resync may now crawl while a VM writes (c-min-rate)",
@@ -199,30 +185,6 @@ def _needs_without_balloons(forecast: Forecast) -> dict[str, tuple[int, int]]:
 def size_in_words(mib: int) -> str:
     """Return `mib` in words, as `512 MiB` or `1.5 GiB`."""
     return f"{mib / 1024:.4g} GiB" if mib >= 1024 else f"{mib} MiB"
-
-
-def rows_of_limits(sides: Sides, objectives: Path) -> Iterator[Row]:
-    """Yield a row for each limit that the new timers widen. Those of the user never grow."""
-    old = in_force(objectives, sides.timers)
-    new = in_force(objectives, replace(sides, limits_of=sides.changed).timers)
-    grown: dict[str, tuple[float, float]] = {}
-    for key, seconds in waits((sides.limits_of or sides.unchanged).topology.timers):
-        was_s, now_s = limit_at(old, key), limit_at(new, key)
-        is_promised = seconds[0] or not key.startswith("lan_loss")  # only with a ping rule
-        if key.endswith("longest_s") and is_promised and was_s and now_s > NOISE * was_s:
-            grown.setdefault(key.partition(".")[0], (was_s, now_s))
-    main_faults = [fault for fault in grown if fault in OUTAGES]  # the others share their timers
-    for fault in main_faults or grown:
-        was_s, now_s = grown[fault]
-        what = OUTAGES.get(fault, f"the outage of the class {fault}")
-        text = f"with the new timers, {what} may take {now_s:g} s; the limit is {was_s:g} s"
-        yield Row(LIMITS, Standing.WORSE, text, fix="keep the old timers, or accept the new limits")
-    if old != new and not grown:
-        yield Row(LIMITS, Standing.NOT_WORSE, "no limit of an outage grows by over a quarter")
-    later_s = sides.timers.boot_s - (sides.limits_of or sides.unchanged).topology.timers.boot_s
-    if later_s > 0:
-        text = f"with Corosync's start delay, a node may take {later_s:g} s longer to return"
-        yield Row(LIMITS, Standing.NOT_WORSE, f"{text}; the limit for its replicas grows by that")
 
 
 def rows_of_promises(sides: Sides) -> Iterator[Row]:

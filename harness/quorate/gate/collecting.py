@@ -12,7 +12,7 @@ from quorate.build.sides import Sides
 from quorate.errors import InputError
 from quorate.fixtures.stack.configuration import configuration_of
 from quorate.fixtures.stack.templating import Unbuilt
-from quorate.gate import checked
+from quorate.gate import checked, grown_limits
 from quorate.gate.choice import Candidate
 from quorate.gate.parts import rows_of_plans
 from quorate.gate.plan_files import files_of
@@ -141,7 +141,7 @@ class Collecting:
 
     def limit_rows(self, sides: Sides) -> list[Row]:
         """Return what a change would do to the limits."""
-        return [*checked.rows_of_limits(sides, self.settings.objectives)]
+        return [*grown_limits.rows_of_limits(sides, self.settings.objectives)]
 
     def _files_of_plan(self, plan: Plan) -> Files:
         """Return the files that the lab would load for `plan`, so that the check can read them."""

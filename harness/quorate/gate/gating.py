@@ -10,9 +10,9 @@ import pytest
 from quorate.build.sides import Sides, sides_of
 from quorate.errors import InputError, LabError
 from quorate.gate.budget import Durations
-from quorate.gate.checked import LIMITS
 from quorate.gate.collecting import Collecting, take_down
 from quorate.gate.concerns import SCRIPT, concerns_of
+from quorate.gate.grown_limits import LIMITS
 from quorate.gate.labs import Labs
 from quorate.gate.own_tests import mistakes_in
 from quorate.gate.results import Side

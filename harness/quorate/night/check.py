@@ -5,7 +5,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from quorate.build.sides import Sides
-from quorate.gate import checked, parts
+from quorate.gate import checked, grown_limits, parts
 from quorate.night import clusters, files
 from quorate.night.inputs import Request
 from quorate.night.project import Project
@@ -34,7 +34,7 @@ def check_night(
     limit_rows = []
     if of_limits:
         limit_rows = project.limit_rows(replace(project.sides, limits_of=of_limits.plan))
-    old_limits_hold = limit_rows and not risk.accepting(request.accepted, checked.LIMITS)
+    old_limits_hold = limit_rows and not risk.accepting(request.accepted, grown_limits.LIMITS)
     return accepting([*rows, *limit_rows], request.accepted), of_limits if old_limits_hold else None
 
 

@@ -7,7 +7,7 @@ import pytest
 from quorate.build.component import load_stack
 from quorate.build.sides import Sides
 from quorate.fixtures.stack.configuration import _wrappers
-from quorate.gate.checked import rows_of_limits
+from quorate.gate.grown_limits import rows_of_limits
 from quorate.judge.derived_limits import limits_of
 from quorate.judge.limits import DEFAULT
 from quorate.programs.quorate_edit.edit import digest

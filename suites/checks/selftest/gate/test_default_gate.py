@@ -149,7 +149,10 @@ def test_accepted_limits_are_those_of_the_new_timers(quorate, lab, pytester):
         "    assert sides(pytestconfig).limits_of.corosync.token_ms == 20000\n"
     )
     words = ["gate", "corosync.token_ms=20000", "--against", "today", "--repeat", "1", "test_it.py"]
-    assert "[limits] with the new timers, a failover may take" in quorate(*words).out
+    refused = quorate(*words).out
+    assert "[limits] with the new timers, a failover may take" in refused
+    assert re.search(r"Cause: Corosync's `token` goes from [\d.]+ to 20 s", refused)
+    assert "`dampen`" not in refused
     done = quorate(*words, "--accept=limits,limitz", "--test-anyway")
     assert "--accept limitz: no row has that name" in done.out
     assert lab.first_again(pytester.inline_run).ret == Exit.OK

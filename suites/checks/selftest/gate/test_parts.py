@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 from quorate.compare.answer import last_screen
 from quorate.compare.comparison import compare as table
-from quorate.gate import checked
+from quorate.gate import checked, grown_limits
 from quorate.gate.concerns import concerns_of
 from quorate.gate.settings import differing_files
 from quorate.gate.twins import rows_and_twins
@@ -216,7 +216,7 @@ def test_a_dropped_promise_is_worse_though_another_vm_never_had_it(gate):
     ],
 )
 def test_each_widened_limit_is_worse(gate, edit, words):
-    rows = [row for row in checked.rows_of_limits(gate(edit)[1].sides, DEFAULT) if row.is_open]
+    rows = [row for row in grown_limits.rows_of_limits(gate(edit)[1].sides, DEFAULT) if row.is_open]
     assert [words in row.text for row in rows] == [True] * bool(words)
     assert all(row.fix.startswith("keep the old timers") for row in rows)
 
@@ -274,7 +274,7 @@ def test_a_first_ping_rule_widens_no_limit(gate):
         "location shop-connected vm-shop rule -inf: not_defined pingd or pingd lte 0\nproperty"
     )
     sides = gate(("crm.txt", "property", ping))[1].sides
-    assert not open_texts(checked.rows_of_limits(sides, DEFAULT))
+    assert not open_texts(grown_limits.rows_of_limits(sides, DEFAULT))
 
 
 @pytest.mark.parametrize(("policy", "is_open"), [("requisite", True), ("optional", False)])
