@@ -129,15 +129,17 @@ def test_a_long_list_is_a_command_that_writes_it(quorate, tmp_path, monkeypatch,
 
 def test_the_page_and_the_steps_have_the_commands_of_the_terminal(quorate, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    edited(Path("cluster"), PING_BAN, NO_REPEATS, "crm.txt | mail-connected | " + "long" * 25)
-    output = quorate("check", "cluster", "--no-forecast", "--page=page.html").out
-    commands = commands_in(output, "ping-stops-everything")
+    long_name = "crm.txt | mail-connected | " + "long" * 25
+    edited(Path("cluster"), PING_BAN, long_name, NO_REPEATS, IPMI)
+    output = quorate("check", "cluster", "-v", "--no-forecast", "--page=page.html").out
+    written = commands_in(output, "ping-stops-everything")
+    commands = commands_in(output, "fence-device-shares-power")
     blocks = [block.text for block in html.parse("page.html").iterfind(".//pre[@class='command']")]
-    assert {*commands} <= {block.replace(" \\\n  ", " ") for block in blocks}
+    assert {*written, *commands} <= {block.replace(" \\\n  ", " ") for block in blocks}
     by_hand = quorate("check", "cluster", "--fixes=new").out.partition("\nBy hand\n")[2]
     for text in (by_hand, Path("new/fixes/steps.md").read_text()):
         assert {*commands} <= {line.strip() for line in text.splitlines()}
-    assert len(commands) == 2
+    assert (len(written), len(commands)) == (2, 1)
 
 
 def test_a_shell_joins_the_lines_of_a_printed_command():

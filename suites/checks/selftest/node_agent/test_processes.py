@@ -1,6 +1,7 @@
 """What the agent finds out about a process: its guest, its device, its processor."""
 
 import os
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -43,6 +44,8 @@ def web(monkeypatch):
     """This process is the QEMU of web; how the agent prints it."""
     me = os.getpid()
     monkeypatch.setattr(node_agent, "guest_of", lambda pid, _: "web" if pid == me else None)
+    # Two readings differ by microseconds, and may be rounded differently.
+    monkeypatch.setattr(node_agent, "birth_s", cache(node_agent.birth_s))
     return f"web/{me}@{node_agent.birth_s(me):.2f}"
 
 
