@@ -89,21 +89,24 @@ def memberships_followed_each_other(record: Record, cause: KnownCause, _: Findin
     return max(formed.values(), default=0) >= LEAST_MEMBERSHIPS
 
 
-def writes_were_held_in_its_stop(record: Record, cause: KnownCause, finding: Finding) -> bool:
-    """Return whether the storage held the VM's writes on its node, for as long as its stop hung."""
+def writes_were_held_in_a_stop(record: Record, cause: KnownCause, finding: Finding) -> bool:
+    """Return whether the storage held the VM's writes for as long as a stop hung on its node.
+
+    That may be the stop of another VM whose writes were held. Pacemaker runs only a few actions on
+    a node at once, and the later ones wait.
+    """
     stayed = period_of(finding)
-    resource = record.topology.guests[cause.guest].resource
-    stops_s = [
-        line.at_s
-        for line, stopped in requested(record, "stop")
-        if (stopped, line.node) == (resource, cause.host) and stayed.has(line.at_s)
-    ]
-    if not stops_s:
-        return False
-    latest_begin_s = stops_s[0] + HELD_S
-    earliest_end_s = max(latest_begin_s, stayed.until_s - RELEASED_S)
-    holds = _holds(record, cause.guest, cause.host)
-    return any(hold.has(latest_begin_s) and hold.has(earliest_end_s) for hold in holds)
+    in_time = Stretch(stayed.from_s, stayed.from_s + (finding.limit or 0.0))
+    guests = {vm.resource: vm.name for vm in record.topology.guests.values()}
+    for line, resource in requested(record, "stop"):
+        if not (resource in guests and line.node == cause.host and in_time.has(line.at_s)):
+            continue
+        latest_begin_s = line.at_s + HELD_S
+        hung = Stretch(latest_begin_s, max(latest_begin_s, stayed.until_s - RELEASED_S))
+        both = (cause.guest, guests[resource])
+        if all(_was_held_throughout(record, guest, cause.host, hung) for guest in both):
+            return True
+    return False
 
 
 def stop_outlasted_the_lost_quorum(record: Record, cause: KnownCause, _: Finding) -> bool:
@@ -129,6 +132,12 @@ def cib_is_saved_again(record: Record, cause: KnownCause, finding: Finding) -> b
         line.node in victims and line.at_s > failed_s and line.text.endswith(SAVES_AGAIN)
         for line in lines_of(record, "pacemaker-based")
     )
+
+
+def _was_held_throughout(record: Record, guest: str, node: str, period: Stretch) -> bool:
+    """Return whether the storage on `node` held the writes of `guest` for all of `period`."""
+    holds = _holds(record, guest, node)
+    return any(hold.has(period.from_s) and hold.has(period.until_s) for hold in holds)
 
 
 def _holds(record: Record, guest: str, node: str) -> list[Stretch]:
@@ -165,7 +174,7 @@ CHECKS: dict[str, Callable[[Record, KnownCause, Finding], bool]] = {
         waited_for_the_fenced_dc,
         started_on_its_old_node,
         memberships_followed_each_other,
-        writes_were_held_in_its_stop,
+        writes_were_held_in_a_stop,
         stop_outlasted_the_lost_quorum,
         cib_is_saved_again,
     )

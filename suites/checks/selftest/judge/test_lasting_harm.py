@@ -1,6 +1,7 @@
 """Limits that real records show, and the same harm without its cause. No fault excuses what lasts.
 
 In `all-apart`, no node had quorum for 56 s. alpha ran web and bravo shop, whose stops hung.
+In `stop-waits-behind-another`, hv2 ran files and mail. The stop of mail never began.
 """
 
 import re
@@ -71,6 +72,28 @@ def test_nodes_that_are_all_apart_meet_two_limits(apart):
 )
 def test_a_vm_may_stay_without_quorum_only_while_its_own_writes_are_held(apart, doctored):
     assert causes_of(apart, "I4.stayed", doctored()) == {"web": "", "shop": HELD}
+
+
+def test_a_stop_may_wait_behind_one_that_hangs_only_while_both_vms_are_held():
+    record = named("stop-waits-behind-another")
+    judged = judge(record)
+    assert judged.verdict == "limit"
+    assert causes_of(judged, "I4.stayed", record)["mail"] == HELD
+
+    def erased(pattern):
+        return lambda line: {"text": ""} if re.search(pattern, line.text) else {}
+
+    def delayed(line):
+        return {"at_s": line.at_s + 30} if "stop operation" in line.text else {}
+
+    for doctored in (
+        edited(record, ReplicaChange, never_held, guest="mail"),
+        edited(record, ReplicaChange, never_held, guest="files"),
+        edited(record, JournalLine, erased("Stop +p_vm_mail")),
+        edited(record, JournalLine, erased("stop operation (for )?p_vm_files")),
+        edited(record, JournalLine, delayed),
+    ):
+        assert causes_of(judged, "I4.stayed", doctored)["mail"] == ""
 
 
 def test_a_failed_monitor_is_a_limit_only_if_the_stop_of_that_vm_outlasted_the_loss(apart):
