@@ -26,6 +26,10 @@ MOST, WIDTH = 6, 240
 """Entries under a title, and characters of each."""
 GRAVEST = ("I5", "I1:", "I2:", "limit.lost", "unended", "I", "expected", "limit.reads", "limit", "")
 """How the names of a test's rows begin, in the order in which they lead its line."""
+FIX_OF_NEW_LIMIT = (
+    "With the change, the cluster meets a limit of the stack. "
+    "Accept the row if the change is worth it, or leave the change out."
+)
 
 
 class Point(NamedTuple):
@@ -109,6 +113,8 @@ def blaming_the_change(rows: Sequence[Row]) -> Iterator[Row]:
     )
     for row in rows:
         fix = f"Leave the change out, or correct it. {row.fix if row.cause else ''}".strip()
+        if row.is_new_limit:
+            fix = FIX_OF_NEW_LIMIT
         cause = f"{change} In the test, {row.cause}" if row.cause else change
         yield replace(row, cause=cause, fix=fix) if row.group and not row.may_be_chance else row
 

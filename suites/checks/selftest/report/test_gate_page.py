@@ -59,6 +59,12 @@ def test_a_fix_that_is_not_proved_does_not_repeat_the_cause_of_its_worse_test(tm
         assert "Unknown:" in text
 
 
+def test_a_limit_that_the_change_meets_is_no_reason_to_correct_the_change():
+    mistake, limit = blaming_the_change([SLOW[0], replace(SLOW[0], is_new_limit=True)])
+    assert "correct it" in mistake.fix
+    assert ("correct it" in limit.fix, "Accept the row" in limit.fix) == (False, True)
+
+
 def test_the_table_of_a_night_has_each_cause_once():
     assert str([*table_cells(SLOW)]).count("the handler waits") == 1
 
