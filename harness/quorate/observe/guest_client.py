@@ -158,6 +158,31 @@ class GuestClient:
         return f"no answer since {since_s:.1f} s, for {length_s:.1f} s; last problem: {problem}"
 
 
+class ClientsOfNode:
+    """Stands for the client of a bystander where the other data node runs several guests.
+
+    Limits and waits are for each of them. All else is that of the first.
+    """
+
+    def __init__(self, clients: list[GuestClient]) -> None:
+        self._clients = clients
+
+    def require(self, *objectives: Objective, from_now: bool = False) -> None:
+        """Require `objectives` of each guest."""
+        for client in self._clients:
+            client.require(*objectives, from_now=from_now)
+
+    def wait_until_answered(self, *, within: timedelta | None = None) -> None:
+        """Wait until each guest answers."""
+        for client in self._clients:
+            client.wait_until_answered(within=within)
+
+    def __getattr__(self, name: str) -> object:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        return getattr(self._clients[0], name)
+
+
 class NoClient:
     """Stands for the client of a bystander where the other data node runs no guest."""
 

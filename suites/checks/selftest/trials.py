@@ -80,13 +80,13 @@ class FakeClient:
     """A guest's client that is answered at once."""
 
     def __init__(self, guest, stage):
-        self._guest, self._stage = guest, stage
+        self.guest, self._stage = stage.plan.guests[guest], stage
 
     def __str__(self):
-        return f"client of {self._guest}"
+        return f"client of {self.guest.name}"
 
     def wait_until_answered(self):
-        self._stage.call(f"{self._guest} answered")
+        self._stage.call(f"{self.guest.name} answered")
 
 
 class FakeObserver:
