@@ -4,9 +4,11 @@ import sys
 from pathlib import Path
 
 import pytest
+from lxml import html
 from quorate.errors import Exit
 from quorate.judge.judgement import Verdict
 from quorate.judge.known_causes import TABLE
+from quorate.paths import CHECKOUT
 from quorate.report.page import write_report
 from quorate.runs.results import by_name
 from quorate.runs.run_folder import user
@@ -131,3 +133,14 @@ def test_three_nights(browser, tmp_path, monkeypatch):
         assert words in second
     night(BOTH)
     assert "Each test in 3 nightly runs" in first_screens()
+
+
+@pytest.mark.parametrize(
+    "sample", sorted(CHECKOUT.glob("docs/samples/*.html")), ids=lambda p: p.name
+)
+def test_a_real_page_of_the_manual(browser, tmp_path, sample):
+    """It says on its first screen what was not tested, and has no dead link."""
+    seen = read(browser, sample.copy_into(tmp_path))
+    assert "Any fault that this page does not name." in seen.first_screen
+    assert "Tested by: name" in seen.signed_sheet
+    assert html.parse(sample).xpath("//a[not(starts-with(@href, '#'))]") == []
