@@ -47,6 +47,8 @@ class Edit:
     """The command that prints a new file, if there is one."""
     position: int = field(default=0, compare=False)
     """Its place among the edits of the CIB, in the order that moves the least."""
+    causes_actions: bool = field(default=False, compare=False)
+    """Whether Pacemaker acts after it, so that the next line of the steps must wait."""
 
     @property
     def is_for_sbd(self) -> bool:

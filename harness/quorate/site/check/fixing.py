@@ -223,8 +223,12 @@ def _with_route(done: Fixed) -> Fixed:
             done.before.note_failure(error)
     order = (route or first_guess(done.fixes)).edits
     positions = {edit: position for position, edit in enumerate(order)}
+    actions = route.actions if route else {}
     fixes = []
     for fix in done.fixes:
-        edits = tuple(replace(edit, position=positions.get(edit, 0)) for edit in fix.edits)
+        edits = tuple(
+            replace(edit, position=positions.get(edit, 0), causes_actions=edit in actions)
+            for edit in fix.edits
+        )
         fixes.append(replace(fix, edits=edits))
     return replace(done, fixes=fixes, route=route)
