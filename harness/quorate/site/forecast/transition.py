@@ -45,6 +45,7 @@ def follow_change(new: Site, old: Site, now: State) -> tuple[State, list[Action]
     """
     then = _state_after_change(new, old, now)
     actions = [*_actions(new, old, now, then)]
+    actions += _restarts_after_reloads(new, then, actions)
     for _ in range(MOST_TRANSITIONS):
         if (then.running, then.active) == (now.running, now.active):
             break
@@ -83,6 +84,23 @@ def _actions(new: Site, old: Site, now: State, then: State) -> Iterator[Action]:
             what = _verb_for_new_nodes(resource, before, after, done)
         if what:
             yield Action(name, what, before, after)
+
+
+def _restarts_after_reloads(site: Site, then: State, actions: list[Action]) -> list[Action]:
+    """Return the restart of each resource that starts after a promoted one which `actions` reload.
+
+    Pacemaker records a reload as a start. If it plans anew before the next monitor, it promotes the
+    resource again. The new parameter itself causes that if a probe has found the resource running.
+    """
+    reloaded = {action.resource for action in actions if action.what == "reloads"}
+    acted_on = {action.resource for action in actions}
+    restarts = []
+    for name, nodes in then.running.items():
+        leaders = site.constraints.firm_orders.leaders(name)
+        follows_reloaded = any(leader.promoted and leader.id in reloaded for leader in leaders)
+        if nodes and follows_reloaded and name not in acted_on:
+            restarts.append(Action(name, "restarts", tuple(nodes), tuple(nodes)))
+    return restarts
 
 
 def _verb_in_place(done: set[str]) -> Verb | None:

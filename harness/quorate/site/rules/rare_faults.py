@@ -40,7 +40,7 @@ RESUME_PAUSED_VM = FixLabel(
 PROMOTE_ONLY_GOOD_DATA = FixLabel(
     "Keep Pacemaker from promoting a replica whose data is not current",
     "If only the target of a resync can run the VM, that stays down until the resync has ended. "
-    "The VM restarts once if anything else changes in the cluster while DRBD's agent reloads.",
+    "The VM restarts once.",
 )
 
 
@@ -208,8 +208,7 @@ def resync_target_promoted(site: Site) -> Hits:
     starts again on the other node.
 
     Type `crm_resource -r ID -p adjust_master_score -v "0 0 THIRD FOURTH"`. DRBD's agent then
-    reloads, and runs `drbdadm adjust` on each node. The VM restarts if the agent cannot
-    reload, or if anything else changes in the cluster at that moment.
+    reloads, and runs `drbdadm adjust` on each node. The VM restarts once.
     """
     if not site.cib.whole:
         return

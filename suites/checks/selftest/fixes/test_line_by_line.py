@@ -116,6 +116,11 @@ def assert_is_said(actions, said, line):
         for name in names.split(", "):
             by_resource[name] = f"{by_resource.get(name, '')} {words}"
     failure = f"{line}\nsaid: {said}\ndone: {actions}"
+    for action in actions:  # only a controller plans anew after a reload, and restarts the VM
+        vm = action["resource"].partition(":")[0].removesuffix("-disk")
+        is_planned = any(other["resource"] == vm for other in actions)
+        if (action["action"], action.get("role")) == ("reload", "Promoted") and not is_planned:
+            assert by_resource.pop(vm, " Restarts").startswith(" Restarts"), failure
     assert by_resource.keys() == {a["resource"].partition(":")[0] for a in actions}, failure
     for action in actions:
         words = by_resource[action["resource"].partition(":")[0]]

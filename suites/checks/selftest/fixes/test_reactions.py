@@ -95,7 +95,7 @@ def test_each_reload_is_named_once(cluster, is_masked):
     cluster.collect(is_masked=is_masked)
     for timeout in ("5", "6"):
         said = cluster.change("shop-disk", "instance", "wfc_timeout", timeout)
-        assert said == ["Reloads on elm and oak: shop-disk"]
+        assert said == ["Restarts on oak: shop", "Reloads on elm and oak: shop-disk"]
         assert cluster.change("shop", "meta", "failure-timeout", timeout) == NOTHING
 
 

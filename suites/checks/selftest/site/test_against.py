@@ -48,7 +48,7 @@ CHANGES = {
     "one that the agent reloads": (
         (),
         ["crm.txt | resource=mail | resource=mail drbdconf=/etc/a"],
-        ["Reloads on east and west: disk"],
+        ["Restarts on east: mail", "Reloads on east and west: disk"],
     ),
     "another agent": ([ADDRESS], [ADDRESS, "crm.txt | IPaddr2 | IPaddr"], ["Restarts on east: ip"]),
     "added": ((), [ADDRESS], ["Starts on east: ip"]),
