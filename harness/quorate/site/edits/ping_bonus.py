@@ -7,8 +7,8 @@ from lxml import etree
 from quorate.site.edits.cib import free_id
 from quorate.site.edits.constraints import added_element, deleted_constraint
 from quorate.site.edits.fix import ByHand, Edits
-from quorate.site.pacemaker import node_attributes
-from quorate.site.read.cib import INFINITY
+from quorate.site.pacemaker import locations, node_attributes
+from quorate.site.read.cib import INFINITY, score
 from quorate.site.read.xml import Element
 from quorate.site.remedy import Code, Names
 from quorate.site.site import Site
@@ -70,11 +70,14 @@ def _bonus_for(site: Site, location: Element, ban: Element) -> Bonus:
         raise ByHand("the rule also bans a node that reaches a target")
     if site.options["symmetric-cluster"].off:
         raise ByHand("with symmetric-cluster=false, a bonus would allow the resource on each node")
-    score = LEAST_BONUS + _stickiness_of_all_that_moves(site, resource)
-    if score >= INFINITY:
+    moving = _all_that_moves(site, resource)
+    if _preferences_of(site, moving) >= LEAST_BONUS:
+        raise ByHand("a preference for a node would outweigh the bonus")
+    points = LEAST_BONUS + _stickiness_of(site, moving)
+    if points >= INFINITY:
         raise ByHand("no bonus is above a stickiness of INFINITY")
     bonus_id = free_id(site, f"{resource}-prefers-network")
-    return Bonus(bonus_id, resource, attribute, score, "" if role == "Started" else role)
+    return Bonus(bonus_id, resource, attribute, points, "" if role == "Started" else role)
 
 
 def _bans_only_without_target(site: Site, ban: Element, attribute: str) -> bool:
@@ -93,14 +96,27 @@ def _bans_only_without_target(site: Site, ban: Element, attribute: str) -> bool:
     return True
 
 
-def _stickiness_of_all_that_moves(site: Site, resource: str) -> int:
-    """Return the stickiness of `resource`, of its members and of what they must run with."""
+def _all_that_moves(site: Site, resource: str) -> set[str]:
+    """Return the ids of the members of `resource`, and of what they must run with."""
     members = [member for member in site.resources if resource in (member.id, member.top)]
     moving = {member.id for member in members}
     for member in members:
         moving |= {end.id for end in site.constraints.requirements.leaders(member.id)}
-    stickiness = sum(site.cib.resources[name].meta["resource-stickiness"].number for name in moving)
-    return max(stickiness, 0)
+    return moving
+
+
+def _stickiness_of(site: Site, resources: set[str]) -> int:
+    """Return the stickiness that `resources` have together."""
+    each = (site.cib.resources[name].meta["resource-stickiness"].number for name in resources)
+    return max(sum(each), 0)
+
+
+def _preferences_of(site: Site, resources: set[str]) -> int:
+    """Return the most by which the location constraints of `resources` can favour one node."""
+    constraints = {one for name in resources for one in locations.constraints(site)[name]}
+    scored = (element for one in constraints for element in one.iter("rsc_location", "rule"))
+    scores = (score(element.get("score")) for element in scored)
+    return sum(abs(points) for points in scores if points > -INFINITY)
 
 
 def _as_constraint(site: Site, bonus: Bonus) -> Element:

@@ -90,6 +90,8 @@ def test_after_the_ping_fix_a_vm_follows_the_network_and_never_stops_for_it(
         "crm.txt | lte 0 | lt 2000",  # the node must reach both targets
         "crm.txt | lte 0 | ne 1000",
         "crm.txt | | property symmetric-cluster=false",
+        "crm.txt | | location at-home mail 5000: east",  # it would stay there without network
+        "crm.txt | | location at-home mail inf: east",
     ],
 )
 def test_a_ping_ban_that_does_more_gets_no_command_that_deletes_it(quorate, tmp_path, more):
