@@ -18,6 +18,8 @@ SETS = {
 SECTIONS = {"property": "crm_config", "default": "rsc_defaults", "constraint": "constraints"}
 NODES: tuple[str, ...] = ("node",)
 RESOURCES = ("primitive", "group", "clone", "master", "bundle", "template")
+OPERATION_PARAMETERS = ("monitor_scripts",)
+"""Parameters of an agent that an edit may give to one operation. Then no resource restarts."""
 
 
 def owner_in(root: Any, edit: Edit) -> Any:
@@ -66,6 +68,13 @@ def _interval(op: Any) -> str:
     return re.sub(r"^0+[a-z]*$", "0", op.get("interval", "0"))
 
 
+def parameters_of(op: Any) -> dict[str, str]:
+    """Return those of `OPERATION_PARAMETERS` that the operation `op` has, with their values."""
+    pairs = op.findall("instance_attributes/nvpair")
+    values = {pair.get("name"): pair.get("value", "") for pair in pairs}
+    return {name: values[name] for name in OPERATION_PARAMETERS if name in values}
+
+
 def value_in(root: Any, edit: Edit) -> str:
     """Return the value that the CIB `root` has for `edit`."""
     return value_of(owner_in(root, edit), edit)
@@ -79,7 +88,7 @@ def value_of(owner: Any, edit: Edit) -> str:
     if edit.kind == "constraint":
         return "present"
     if edit.kind == "op":
-        values = {**stated[0].attrib, "interval": _interval(stated[0])}
+        values = {**stated[0].attrib, **parameters_of(stated[0]), "interval": _interval(stated[0])}
         names = sorted(values.keys() - {"id", "name", "quorate-file"})
         return " ".join(f"{name}={values[name]}" for name in names)
     return str(stated[0].get("value", ""))

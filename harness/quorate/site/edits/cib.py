@@ -8,6 +8,7 @@ from quorate.programs.quorate_edit import cib
 from quorate.site import versions
 from quorate.site.edits.fix import ByHand, Edit, Edits, Harmful, Price
 from quorate.site.read.cib import Resource
+from quorate.site.read.xml import Element
 from quorate.site.site import Site
 
 MADE_UP_ID = re.compile(r"op-\d+")
@@ -89,10 +90,10 @@ def operation(site: Site, resource: Resource, op: str, /, **values: str) -> Iter
     action, _, interval = op.partition("/")
     elements = cib.elements(resource.element, edit)
     is_shared = resource.element.xpath("@template|operations/@id-ref")
-    if is_shared or len(elements) > 1 or any(len(element) for element in elements):
+    if is_shared or len(elements) > 1 or any(map(_has_other_settings, elements)):
         raise ByHand("the operation is shared, or has settings of its own")
     old = cib.value_of(resource.element, edit)
-    if not re.fullmatch(r"([\w-]+=[\w.:+-]+( |$))*", old):
+    if not re.fullmatch(r"([\w-]+=[\w.:/+-]+( |$))*", old):
         raise ByHand("the operation has a description")
     attributes = dict(pair.split("=") for pair in old.split())
     attributes |= {"interval": interval or "0"} | values
@@ -103,6 +104,12 @@ def operation(site: Site, resource: Resource, op: str, /, **values: str) -> Iter
     if not op_id or MADE_UP_ID.fullmatch(op_id):
         op_id = free_id(site, f"{resource.id}-{action}-{interval or 0}")
     yield replace(edit, old=old, new=new, id=op_id)
+
+
+def _has_other_settings(op: Element) -> bool:
+    """Return whether the operation `op` holds anything that the value of an edit leaves out."""
+    contents = op.findall("*/*") + op.findall("*[@id-ref]")
+    return len(contents) > len(cib.parameters_of(op))
 
 
 def free_id(site: Site, wanted: str) -> str:

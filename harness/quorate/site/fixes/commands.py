@@ -9,6 +9,7 @@ from typing import Literal
 
 from lxml import etree
 
+from quorate.programs.quorate_edit.cib import OPERATION_PARAMETERS
 from quorate.programs.quorate_edit.edit import Edit
 from quorate.site.once import once
 from quorate.site.rules.options import META
@@ -98,7 +99,7 @@ def _form_for_value(edit: Edit, tool: Tool) -> str:
 def _operation_in_pcs(edit: Edit) -> list[str]:
     """Return the words of the pcs command that adds or updates an operation; none if pcs cannot."""
     action, _, interval = edit.name.partition("/")
-    if not edit.new:
+    if not edit.new or len(operation_of(edit)):  # pcs refuses an operation's own parameters
         return []
     if not edit.old:
         return ["pcs", "resource", "op", "add", edit.owner, action, *edit.new.split()]
@@ -136,7 +137,14 @@ def _operation_in_cibadmin(edit: Edit) -> list[str]:
 def operation_of(edit: Edit) -> etree._Element:
     """Return the new element of the operation that `edit` sets."""
     values = dict(pair.split("=") for pair in edit.new.split())
-    return etree.Element("op", {"id": edit.id, "name": edit.name.partition("/")[0]} | values)
+    parameters = {name: values.pop(name) for name in OPERATION_PARAMETERS if name in values}
+    operation = etree.Element("op", {"id": edit.id, "name": edit.name.partition("/")[0]} | values)
+    if parameters:
+        set_id = f"{edit.id}-instance_attributes"
+        pairs = etree.SubElement(operation, "instance_attributes", id=set_id)
+        for name, value in parameters.items():
+            etree.SubElement(pairs, "nvpair", id=f"{set_id}-{name}", name=name, value=value)
+    return operation
 
 
 def _constraint_command(edit: Edit, tool: Tool) -> list[str]:

@@ -61,7 +61,12 @@ def _set_operation(owner: Element, existing: list[Element], edit: Edit) -> None:
     """Set the values of `edit` on the `existing` operation, or add the operation to `owner`."""
     if existing:
         for pair in sorted({*edit.new.split()} - {*edit.old.split()}):
-            existing[0].set(*pair.split("="))
+            name, value = pair.split("=")
+            if name in cib.OPERATION_PARAMETERS:
+                parameter = Edit("param", edit.id, name, "", value)
+                _set_value(existing[0], cib.elements(existing[0], parameter), parameter)
+            else:
+                existing[0].set(name, value)
         return
     operations = owner.find("operations")
     operations = _append(owner, etree.Element("operations")) if operations is None else operations

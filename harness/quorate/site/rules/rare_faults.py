@@ -5,7 +5,7 @@ from functools import partial
 
 from quorate.site import node_settings, paused_vms
 from quorate.site.drbd.replica_states import USUAL_SCORES
-from quorate.site.edits.cib import bounded, cib_value
+from quorate.site.edits.cib import bounded, cib_value, operation
 from quorate.site.edits.drbd import hosts_of
 from quorate.site.edits.fix import Edit, Edits, FixLabel
 from quorate.site.edits.node_files import node_file, nodes_with_file, nodes_with_vms
@@ -34,7 +34,7 @@ WAIT_FOR_FENCING = FixLabel(
 )
 RESUME_PAUSED_VM = FixLabel(
     "Let the monitor resume a VM that somebody has paused",
-    "The VM restarts once. A VM that you or a backup pause then goes on at its next monitor, "
+    "A VM that you or a backup pause then goes on at its next monitor, "
     "unless its resource is in maintenance.",
 )
 PROMOTE_ONLY_GOOD_DATA = FixLabel(
@@ -178,12 +178,14 @@ def paused_vm_unnoticed(site: Site) -> Hits:
 
     A VM that somebody pauses and forgets stays down, and Pacemaker shows it as started.
 
-    Set `monitor_scripts` of ID to a script that resumes the VM. `quorate check --fixes` writes one.
+    Set `monitor_scripts` in the monitor of ID to a script that resumes the VM. `quorate check
+    --fixes` writes one. As a parameter of the resource, it would restart the VM.
     """
     if not site.cib.whole:
         return
     for vm in site.cib.of_type("VirtualDomain"):
-        if vm.monitors and not vm.params["monitor_scripts"]:
+        has_script = any(values["monitor_scripts"] for values in (vm.params, *vm.monitors))
+        if vm.monitors and not has_script:
             edits = partial(_resume_paused_vm, site, vm)
             yield Hit(vm.place, vm.id, Subject(vm.id), names={"ID": vm.id}, edits=edits)
 
@@ -191,7 +193,8 @@ def paused_vm_unnoticed(site: Site) -> Hits:
 def _resume_paused_vm(site: Site, vm: Resource) -> Edits:
     """Yield the edits that install the script for paused VMs, and make `vm`'s monitor call it."""
     yield from node_file(site, nodes_with_vms(site, [vm]), paused_vms.PATH, paused_vms.SCRIPT)
-    yield from cib_value(site, "param", vm.id, "monitor_scripts", paused_vms.PATH)
+    monitor = f"monitor/{vm.monitors[0]['interval'].text}"
+    yield from operation(site, vm, monitor, monitor_scripts=paused_vms.PATH)
 
 
 @rule(

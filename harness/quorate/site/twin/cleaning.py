@@ -7,6 +7,7 @@ import re
 from collections.abc import Collection
 from itertools import product
 
+from quorate.site import paused_vms
 from quorate.site.pacemaker import node_attributes
 from quorate.site.read.cib import Value
 from quorate.site.read.xml import Element
@@ -110,6 +111,8 @@ def _may_keep_setting(
     whose = owner.get("uname") or owner.get("id") or "the cluster"
     if value.name in UNSAID.split():
         return False
+    if (value.name, value.text) == ("monitor_scripts", paused_vms.PATH):  # the lab installs it
+        return True
     fence_devices = [member for member in site.cib.members(whose) if member.is_fence_device]
     is_meant = fence_devices if value.name == "target-role" else whose in arbitrators
     if _is_temporary_state(value) and not (is_meant and value.name in ("target-role", "standby")):

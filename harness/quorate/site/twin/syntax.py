@@ -17,6 +17,8 @@ from quorate.site.site import Site
 from quorate.survival.cib_edits import add_set, child, set_value
 
 HEAD = {"validate-with": "pacemaker-3.7", "epoch": "1", "num_updates": "0", "admin_epoch": "0"}
+FOR_THE_AGENT = ("OCF_CHECK_LEVEL", "monitor_scripts")
+"""The settings of an operation that its agent reads, and not Pacemaker."""
 SETS = ("instance_attributes", "meta_attributes", "utilization", "cluster_property_set")
 ROLES = {"Master": "Promoted", "Slave": "Unpromoted"}
 IGNORED = (FROM_FILE, "description", "rsc-instance", "with-rsc-instance")
@@ -136,5 +138,5 @@ def _respell_operation(op: Element) -> None:
         set_value(next(op.iterancestors("primitive")), "meta_attributes", "requires", needed)
     etree.strip_attributes(op, "requires")
     for settings in op.iterfind("instance_attributes"):
-        if settings.find("nvpair[@name='OCF_CHECK_LEVEL']") is None:
+        if not any(pair.get("name") in FOR_THE_AGENT for pair in settings):
             settings.tag = "meta_attributes"
