@@ -6,7 +6,7 @@ import socket
 import threading
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future
 from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from datetime import timedelta
@@ -79,10 +79,27 @@ class BaseShell(ABC):
         The first exception of any call is raised. The threads are new each time: a thread stays in
         the network namespace in which it began, and a lab that is built anew has another one.
         """
-        chosen, threads = list(nodes), ThreadPoolExecutor(thread_name_prefix="shell")
-        results = threads.map(act, chosen)
-        threads.shutdown(wait=False)  # an error or an interrupt waits for no other node
-        return dict(zip((node.name for node in chosen), results, strict=True))
+        calls = {node.name: _in_background(act, node) for node in nodes}
+        return {name: call.result() for name, call in calls.items()}
+
+
+def _in_background[T](act: Callable[[Node], T], node: Node) -> Future[T]:
+    """Call `act` for `node` in a thread that does not delay the end of the program.
+
+    Python would wait for the threads of a `ThreadPoolExecutor`. After an error or an interrupt,
+    those may try for minutes to reach a lab that is down.
+    """
+    call: Future[T] = Future()
+
+    def run() -> None:
+        """Store the result or the error of `act` in `call`."""
+        try:
+            call.set_result(act(node))
+        except BaseException as error:  # noqa: BLE001  `result` raises it
+            call.set_exception(error)
+
+    threading.Thread(target=run, name="shell", daemon=True).start()
+    return call
 
 
 class SshShell(BaseShell):

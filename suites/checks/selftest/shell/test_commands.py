@@ -1,5 +1,7 @@
 """Every command on a node ends before its deadline, and what it says is returned."""
 
+import subprocess
+import sys
 import threading
 
 import pytest
@@ -88,6 +90,22 @@ def test_several_nodes_are_asked_side_by_side(shell):
 def test_the_first_error_of_several_nodes_is_raised(shell):
     with pytest.raises(ZeroDivisionError):
         shell.each([ALPHA, BRAVO], lambda _: 1 // 0)
+
+
+ONE_NODE_HANGS = """
+import threading, types
+from quorate.target.shell import SshShell
+nodes = [types.SimpleNamespace(name=name) for name in ("failing", "silent")]
+acts = {"failing": lambda: 1 // 0, "silent": threading.Event().wait}
+SshShell("key").each(nodes, lambda node: acts[node.name]())
+"""
+
+
+def test_a_program_ends_after_an_error_although_another_node_never_answers():
+    ended = subprocess.run(
+        [sys.executable, "-c", ONE_NODE_HANGS], capture_output=True, timeout=120, check=False
+    )
+    assert b"ZeroDivisionError" in ended.stderr
 
 
 def test_no_thread_is_used_again_because_it_may_be_in_the_network_of_an_ended_lab(shell):
