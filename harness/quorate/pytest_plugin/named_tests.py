@@ -60,6 +60,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     config.args = [place for test in tests for place in _collection_arguments(config, test)]
     if any(place.startswith("quorate.suites") for place in config.args):
         config.option.pyargs = True
+        config.args = [part for place in config.args for part in _beside_quorate(config, place)]
         if not config.option.markexpr and not has_option(config.invocation_params.args, "-m"):
             config.option.markexpr = "not slow"
 
@@ -118,6 +119,24 @@ def _collection_arguments(config: pytest.Config, test: str) -> Iterator[str]:
         else:
             module = ".".join(("quorate.suites", *relative.with_suffix("").parts))
             yield f"{module}{colons}{function}"
+
+
+def _beside_quorate(config: pytest.Config, place: str) -> Iterator[str]:
+    """Yield `place`, or its tests and other folders if Quorate is installed below it.
+
+    pytest drops an argument that lies below another one, and does not enter `.venv` or `.lab`. So
+    it would collect no suite beside the project's folder.
+    """
+    if not Path(__file__).is_relative_to(place):
+        yield place
+        return
+    for entry in sorted(Path(place).iterdir()):
+        if config.hook.pytest_ignore_collect(collection_path=entry, config=config):
+            continue
+        if entry.is_dir():
+            yield from _beside_quorate(config, str(entry))
+        elif any(map(entry.match, config.getini("python_files"))):
+            yield str(entry)
 
 
 def _means_users_path(path: Path, name: str) -> bool:
