@@ -2,12 +2,14 @@
 
 import os
 import re
+import shutil
+import subprocess
 import sys
 from pathlib import Path
 
 import pytest
 from quorate.errors import Exit
-from quorate.paths import CHECKOUT
+from quorate.paths import CHECKOUT, PACKAGE
 from quorate.plan.schema import schema
 from quorate.project.launch import lab_defaults, launch
 from quorate.pytest_plugin.settings import settings
@@ -79,6 +81,31 @@ def test_a_nightly_run_below_the_project_has_its_tests_and_all_suites(project, c
     assert {OWN, CUT} < {*ids}
     assert not [test for test in ids if "[shop]" in test or "checks/" in test]
     assert (project / "reports").is_dir()
+
+
+@pytest.mark.programs
+@pytest.mark.parametrize("folder", [".lab/debian.venv", "tools/venv"])
+def test_the_suites_are_found_if_quorate_is_installed_inside_the_project(project, folder):
+    installed = project / folder
+    shutil.copytree(PACKAGE, installed / "quorate", ignore=shutil.ignore_patterns("checks"))
+    (installed / "pyvenv.cfg").touch()
+    (installed / "test_of_a_library.py").write_text("def test_power(): pass")
+    (project / "tools").mkdir(exist_ok=True)
+    (project / "tools/test_ups.py").write_text("def test_power(): pass")
+    listed = subprocess.check_output(
+        [
+            Path(sys.executable).with_name("quorate"),
+            "test",
+            ".",
+            "failover",
+            "--collect-only",
+            "-q",
+        ],
+        env=os.environ | {"PYTHONPATH": str(installed)},
+        text=True,
+    )
+    assert {OWN, CUT, "tools/test_ups.py::test_power"} < {*listed.splitlines()}
+    assert "test_of_a_library" not in listed
 
 
 @pytest.mark.usefixtures("project")
