@@ -4,7 +4,11 @@ import shutil
 
 import pytest
 
-from suites.checks.selftest.conftest import no_lab as no_lab, quorate as quorate
+from suites.checks.selftest.conftest import (
+    no_lab as no_lab,
+    quorate as quorate,
+    terminal as terminal,
+)
 from suites.checks.selftest.gate.conftest import stand_in as stand_in
 
 QUIET = ["--disable-gpu", "--disable-quic", "--disable-background-networking", "--disable-sync"]
