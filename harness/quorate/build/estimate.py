@@ -43,6 +43,8 @@ STANDBY_S = 57
 """In seconds of the lab: the standby, the reboot and the return of a node that is upgraded."""
 RELEASE_S = 600
 """In emulation: what a node takes from Debian 12 to 13. Its packages took 450 to 490 s."""
+INSTALLATION_S = 400
+"""In emulation: what a build on bare nodes adds. Their image took 39 s, and apt 338 s."""
 RESTORE_S, IMAGES_S = 30, 120
 """In seconds of this machine: a start from a checkpoint, and the images of nodes and guests."""
 KVM_SHARE = 0.3
@@ -121,7 +123,7 @@ class Estimate:
         `topics` are those of its mark `concerns`.
         """
         if "slow" in marks and not has_fault:
-            return self.start_s(builds=True)
+            return self.start_s(builds=True) + INSTALLATION_S * (KVM_SHARE if self._has_kvm else 1)
         if stored := self._stored_s.get((self._for_any_guest(test), Verdict.PASS)):
             return AROUND_S + median(stored) / self.rate
         if has_fault and "release_upgrade" in marks and self.plan.release == "bookworm":

@@ -64,3 +64,9 @@ def test_the_upgrade_to_debian_13_gets_half_an_hour_where_it_runs(
 ):
     estimate = Estimate(load().model_copy(update={"release": release}), state, "tcg", tmp_path)
     assert (estimate.test_s(TEST, {"release_upgrade"}, has_fault=True) >= 1800) is is_long
+
+
+def test_the_installation_on_bare_nodes_takes_much_longer_than_a_build(tmp_path, state):
+    estimate = Estimate(load(), state, "tcg", tmp_path)
+    on_bare_nodes_s = estimate.test_s(TEST, {"slow"}, has_fault=False)
+    assert on_bare_nodes_s > estimate.start_s(builds=True) + 5 * 60
