@@ -126,7 +126,7 @@ class Overview:
         self.valid = [entry for entry in self.final if entry.judged.verdict is not Verdict.INVALID]
         self.untested = [*self.counts.not_run, *self.counts.skipped, *self.counts.left_out]
         self.punch_list = punch_list(self.valid)
-        self.tested = " and ".join(dict.fromkeys(run.tested for run in self.runs))
+        self.tested = " and ".join(dict.fromkeys(run.tested for run in self.naming_runs))
         self.twins = twins_of(self.runs)
         doubts = []
         if self.differing:
@@ -135,6 +135,16 @@ class Overview:
             doubts.append("not all of it was tested")
         lacks_faults = bool(self.families(tested=False))
         self.answer = answer(self.counts, " and ".join(doubts), lacks_faults=lacks_faults)
+
+    @property
+    def naming_runs(self) -> list[Run]:
+        """The runs that say which cluster was tested.
+
+        A run has no plan if it ended before its lab was up, or had only a lab of bare nodes.
+        Another run of the same night then names its cluster.
+        """
+        named_nights = {run.night for run in self.runs if run.night and run.plan}
+        return [run for run in self.runs if run.plan or run.night not in named_nights]
 
     @property
     def interrupted(self) -> list[Run]:
