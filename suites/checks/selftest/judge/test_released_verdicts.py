@@ -105,7 +105,7 @@ def verdicts_of(release):
         return {Path(one.name).parent.name: archive.extractfile(one).read() for one in archive}
 
 
-RELEASED = {release: verdicts_of(release) for release in ("0.7.0", "0.9.0")}
+RELEASED = {release: verdicts_of(release) for release in ("0.7.0", "0.9.0", "0.10.0")}
 
 
 @pytest.mark.parametrize(("release", "name"), [(r, name) for r in RELEASED for name in RELEASED[r]])
