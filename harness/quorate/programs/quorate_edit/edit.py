@@ -49,6 +49,8 @@ class Edit:
     """Its place among the edits of the CIB, in the order that moves the least."""
     causes_actions: bool = field(default=False, compare=False)
     """Whether Pacemaker acts after it, so that the next line of the steps must wait."""
+    spares_services: bool = field(default=False, compare=False)
+    """Whether the scheduler has shown that neither it nor its undo stops or moves a service."""
 
     @property
     def is_for_sbd(self) -> bool:

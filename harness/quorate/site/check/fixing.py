@@ -223,12 +223,15 @@ def _with_route(done: Fixed) -> Fixed:
             done.before.note_failure(error)
     order = (route or first_guess(done.fixes)).edits
     positions = {edit: position for position, edit in enumerate(order)}
-    actions = route.actions if route else {}
-    fixes = []
-    for fix in done.fixes:
-        edits = tuple(
-            replace(edit, position=positions.get(edit, 0), causes_actions=edit in actions)
-            for edit in fix.edits
+
+    def on_route(edit: Edit) -> Edit:
+        """Return `edit` with its position, and with what the scheduler has said of it."""
+        return replace(
+            edit,
+            position=positions.get(edit, 0),
+            causes_actions=bool(route and edit in route.actions),
+            spares_services=bool(route and route.spares_services(done.before.site, edit)),
         )
-        fixes.append(replace(fix, edits=edits))
+
+    fixes = [replace(fix, edits=tuple(map(on_route, fix.edits))) for fix in done.fixes]
     return replace(done, fixes=fixes, route=route)

@@ -36,6 +36,15 @@ class Route:
     actions: dict[Edit, list[Action]] = field(default_factory=dict)
     """What Pacemaker does after an edit, or after the undo of one; only where it acts."""
 
+    def spares_services(self, site: Site, edit: Edit) -> bool:
+        """Return whether `edit` and its undo only reload agents, or act on what has no clients."""
+        fence_devices = [resource for resource in site.resources if resource.is_fence_device]
+        without_clients = {resource.id for resource in (*fence_devices, *site.cib.of_type("ping"))}
+        actions = (*self.actions.get(edit, ()), *self.actions.get(edit.undo, ()))
+        return all(
+            action.what == "reloads" or action.resource in without_clients for action in actions
+        )
+
 
 def first_guess(fixes: Sequence[Fix]) -> Route:
     """Return an order for the CIB edits of `fixes`, guessed without asking the scheduler.
