@@ -9,7 +9,7 @@ from quorate.paths import CHECKOUT
 
 from suites.checks.tested import rows
 from suites.checks.tested.designs import DESIGNS, shipped_functions
-from suites.checks.tested.page import PAGE, page_text
+from suites.checks.tested.page import PAGE, page_text, standing_of
 
 
 def main() -> None:
@@ -19,7 +19,14 @@ def main() -> None:
     parser.add_argument("--design", choices=DESIGNS, help="the cluster that they have tested")
     parser.add_argument("--commit", help="the commit of Quorate that has run them")
     parser.add_argument("--page", type=Path, default=PAGE, help="where to write the page")
+    parser.add_argument(
+        "--missing", choices=DESIGNS, help="only print what has not run on this design, for a night"
+    )
     given = parser.parse_args()
+    if given.missing:
+        standing = standing_of(DESIGNS[given.missing], shipped_functions(), rows.read())
+        print(*(f"--tests={function}" for function in standing.not_run), sep="\n")
+        return
     if given.runs:
         if not (given.design and given.commit):
             parser.error("name --design and --commit of these runs")

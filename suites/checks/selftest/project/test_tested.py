@@ -63,3 +63,13 @@ def test_the_page_is_current(tmp_path):
     subprocess.run(command, cwd=CHECKOUT, check=True)
     is_current = (tmp_path / "page.md").read_text("utf-8") == PAGE.read_text("utf-8")
     assert is_current, "run `python -m suites.checks.tested`"
+
+
+@pytest.mark.programs
+def test_the_missing_tests_are_printed_as_options_of_a_night():
+    command = [sys.executable, "-m", "suites.checks.tested", "--missing", "fixed-twin"]
+    options = subprocess.check_output(command, cwd=CHECKOUT, text=True).split()
+    has_run = {f"--tests={row.function}" for row in rows.read() if row.design == "fixed-twin"}
+    [overview] = [line for line in PAGE.read_text().splitlines() if "(#fixed-twin)" in line]
+    assert len(options) == int(overview.split("|")[-3])
+    assert not has_run & {*options}
