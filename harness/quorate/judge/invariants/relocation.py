@@ -14,6 +14,7 @@ from quorate.record.boots import samples_by_boot
 from quorate.record.events import DomainChange, FaultInjecting, OutageObjective, Read
 from quorate.record.finding import Finding
 from quorate.record.journal_lines import quorum_changes
+from quorate.record.power import power_loss_s
 from quorate.record.rules import conduct
 from quorate.record.rules.rule import Rule
 from quorate.record.timeline import Record
@@ -51,7 +52,8 @@ def bystanders_undisturbed(record: Record) -> Iterator[Finding]:
 def no_failback(record: Record) -> Iterator[Finding]:
     """I12: a guest that failed over does not return to the node that was hit.
 
-    It may return if a fault hits the node that it moved to: then it fails over once more.
+    It may return if a fault hits the node that it moved to, or gets that node fenced: then it fails
+    over once more.
     """
     for guest in record.opened.guests:
         runs = processes(record, guest)
@@ -170,7 +172,10 @@ def _is_excused(
     hit = any(
         can_harm(fault)
         and process.node in _nodes_hit(record, fault)
-        and not _lifted_by(record, fault, process.started_s)
+        and (
+            not _lifted_by(record, fault, process.started_s)
+            or _ended_by_fencing(record, fault, process, moment_s)
+        )
         for fault in active(record, moment_s)
     )
     earlier = [fault for fault in record.faults if fault.at_s <= moment_s]
@@ -192,6 +197,19 @@ def _lifted_by(record: Record, fault: FaultInjecting, moment_s: float) -> bool:
     return lifted_s is not None and lifted_s <= moment_s
 
 
+def _ended_by_fencing(
+    record: Record, fault: FaultInjecting, process: GuestProcess, moment_s: float
+) -> bool:
+    """Return whether the fencing for `fault` had ended `process` by `moment_s`.
+
+    A slow fence device acts after the fault has ended, and a guest may have started there by then.
+    """
+    lost_s = power_loss_s(record, process.node, fault.at_s)
+    if lost_s is None or process.ended_s is None or process.node not in fault.may_be_fenced:
+        return False
+    return process.started_s <= lost_s <= min(process.ended_s, moment_s)
+
+
 def _failback(
     record: Record, guest: str, origin: GuestProcess, later: Sequence[GuestProcess]
 ) -> Finding | None:
@@ -207,11 +225,11 @@ def _failback(
         ),
         None,
     )
-    hit = [
-        fault.at_s
-        for fault in record.faults
-        if moved.node in fault.victims and can_stop(record, fault, guest)
-    ]
-    if returned is None or any(moved.started_s <= at_s <= returned.started_s for at_s in hit):
+    if returned is None:
         return None
+    for fault in record.faults:
+        if moved.node in fault.victims and can_stop(record, fault, guest):
+            hit_meanwhile = moved.started_s <= fault.at_s <= returned.started_s
+            if hit_meanwhile or _ended_by_fencing(record, fault, moved, returned.started_s):
+                return None
     return conduct.failback(guest, returned.started_s, node=origin.node, from_=moved.node)
