@@ -20,12 +20,12 @@ def main() -> None:
     parser.add_argument("--commit", help="the commit of Quorate that has run them")
     parser.add_argument("--page", type=Path, default=PAGE, help="where to write the page")
     parser.add_argument(
-        "--missing", choices=DESIGNS, help="only print what has not run on this design, for a night"
+        "--missing", choices=DESIGNS, help="only print what has failed or not run, for a night"
     )
     given = parser.parse_args()
     if given.missing:
         standing = standing_of(DESIGNS[given.missing], shipped_functions(), rows.read())
-        print(*(f"--tests={function}" for function in standing.not_run), sep="\n")
+        print(*(f"--tests={test}" for test in standing.to_run), sep="\n")
         return
     if given.runs:
         if not (given.design and given.commit):

@@ -30,6 +30,12 @@ class Standing:
     not_applicable: dict[str, str] = field(default_factory=dict)
     """The reason, by function."""
 
+    @property
+    def to_run(self) -> list[str]:
+        """The tests that have failed or were invalid, and then the functions that have not run."""
+        rows = (row for its_rows in self.ran.values() for row in its_rows)
+        return [row.test for row in rows if row.verdict in ("FAIL", "INVALID")] + self.not_run
+
 
 def standing_of(
     design: Design, functions: Mapping[str, list[Needs]], rows: Sequence[Row]

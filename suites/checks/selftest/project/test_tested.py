@@ -65,11 +65,7 @@ def test_the_page_is_current(tmp_path):
     assert is_current, "run `python -m suites.checks.tested`"
 
 
-@pytest.mark.programs
-def test_the_missing_tests_are_printed_as_options_of_a_night():
-    command = [sys.executable, "-m", "suites.checks.tested", "--missing", "fixed-twin"]
-    options = subprocess.check_output(command, cwd=CHECKOUT, text=True).split()
-    has_run = {f"--tests={row.function}" for row in rows.read() if row.design == "fixed-twin"}
-    [overview] = [line for line in PAGE.read_text().splitlines() if "(#fixed-twin)" in line]
-    assert len(options) == int(overview.split("|")[-3])
-    assert not has_run & {*options}
+def test_a_failed_test_is_to_run_again_before_those_that_have_not_run():
+    stored = [Row("reference", f"{CUT}[web]", "LIMIT"), Row("reference", f"{CUT}[shop]", "FAIL")]
+    standing = standing_of(DESIGNS["reference"], FUNCTIONS, stored)
+    assert standing.to_run == [f"{CUT}[shop]", ARBITRATOR]
