@@ -28,8 +28,13 @@ cgroup_controllers = []
 namespaces = []
 stdio_handler = "file"
 remember_owner = 0
+max_core = 0
 """
-"""The whole file. In libvirt the first entry of a setting wins, so nothing is the host's."""
+"""The whole file. In libvirt the first entry of a setting wins, so nothing is the host's.
+
+Without `max_core`, libvirt 11 raises the limit for core dumps. sudo sets that limit to 0, and root
+in a container may not raise it, so no node would start.
+"""
 SOCKET = Path("/run/libvirt/libvirt-sock")
 START_DEADLINE_S = 30
 SESSIONS_S = 0.2
