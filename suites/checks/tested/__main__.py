@@ -25,7 +25,8 @@ def main() -> None:
     given = parser.parse_args()
     if given.missing:
         standing = standing_of(DESIGNS[given.missing], shipped_functions(), rows.read())
-        print(*(f"--tests={test}" for test in standing.to_run), sep="\n")
+        for test in standing.to_run:
+            print(f"--tests={test}")
         return
     if given.runs:
         if not (given.design and given.commit):
