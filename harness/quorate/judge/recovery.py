@@ -19,6 +19,7 @@ from quorate.storage.catalogue import (
 
 Step = Literal["detection", "fencing", "stop", "promotion", "start", "answer"]
 STEPS: dict[str, Step] = {
+    "off": "fencing",
     "membership": "detection",
     "fenced": "fencing",
     "promoted": "promotion",

@@ -12,6 +12,7 @@ from quorate.judge.measures.migration import in_force
 from quorate.judge.measures.outage import Outage, echoes, read_samples, read_subjects, reads, writes
 from quorate.judge.measures.phases import phases
 from quorate.judge.measures.write_loss import losses, redundant_again, stores_of, writes_to
+from quorate.judge.recovery import STEPS
 from quorate.record.events import (
     LossObjective,
     OutageObjective,
@@ -215,14 +216,18 @@ def _results_of_phase(
     """Yield the measured length of the failover phase that `objective` limits.
 
     A phase that was not observed is not measured. It yields nothing if the failover had no answer.
+    A person's fencing has two phases: until the node is off, and until that is confirmed.
+    The limit of the fencing is for their sum.
     """
     outages = reads(record, objective.guest)
     seen = {phase.end.what: phase for phase in phases(record, objective.guest, outages)}
     limit_s, ends_with = objective.longest_s, objective.ends_with
     guest, name = objective.guest, objective.name
-    if phase := seen.get(ends_with):
-        period = Stretch(phase.begin.seen_s, phase.end.seen_s)
-        length_s = phase.length.total_seconds() - excused(period)
+    if ends_with in seen:
+        of_step = (phase for end, phase in seen.items() if STEPS.get(end) == STEPS.get(ends_with))
+        periods = [Stretch(phase.begin.seen_s, phase.end.seen_s) for phase in of_step]
+        length_s = sum(part.length_s - excused(part) for part in periods)
+        period = max(periods, key=lambda part: part.length_s)
         finding = promises.in_phase(
             guest, period, length_s, limit_s, objective=name, phase=ends_with
         )

@@ -1,5 +1,6 @@
 """The timeline of a test as lanes on one clock: faults, nodes, guests and their clients."""
 
+from collections import defaultdict
 from collections.abc import Iterable, Iterator
 
 from quorate.judge.measures.outage import Outage, read_subjects, reads, writes
@@ -73,10 +74,12 @@ def _guest_lanes(record: Record, guest: str) -> Iterator[tuple[str, Iterable[Bar
     if guest in promoted(record.topology):
         yield f"{guest} primary", _placement_bars(record, primary(record, guest))
     yield f"{guest} runs", _placement_bars(record, running(record, guest))
+    bars_by_step: dict[str, list[Bar]] = defaultdict(list)
     for phase in phases(record, guest, reads(record, guest)):
         end = phase.end.what
         bar = Bar(phase.begin.seen_s, phase.end.seen_s, WHAT.get(end, end), "phase")
-        yield f"{guest} {STEPS.get(end, end)}", [bar]
+        bars_by_step[f"{guest} {STEPS.get(end, end)}"].append(bar)
+    yield from bars_by_step.items()
     for subject in read_subjects(record, guest):
         yield f"{subject} reads", _outage_bars(reads(record, subject))
     for store in stores_of(record, guest):

@@ -13,6 +13,7 @@ WHAT = {
     "limit.writes": "longest outage of writes",
     "limit.lost_writes": "lost writes",
     "limit.redundant": "time until both replicas are up to date",
+    "off": "time to switch the node off",
     "membership": "time to detect the failure",
     "fenced": "time to fence the node",
     "promoted": "time to promote the replica",

@@ -47,6 +47,8 @@ def slow_step(judged: Judgement, record: Record, missed: Finding) -> Delay | Non
         return None
     guest = guest_of(missed.subject)
     lengths_s = {phase.phase.rpartition(" ")[2]: phase.length_s for phase in service.phases}
+    if "off" in lengths_s:  # a person's fencing has begun before the detection
+        lengths_s["fenced"] = lengths_s.pop("off") + lengths_s.get("fenced", 0)
     runs = sorted(running(record, guest), key=lambda span: span.first_s)
     if not runs or sum(lengths_s.values()) <= (missed.limit or 0):
         return None  # a later outage has missed the limit

@@ -11,6 +11,7 @@ from quorate.judge.measures.spans import Span, primary, running
 from quorate.record.boots import clock_uncertainty_s, life_of, samples_by_boot
 from quorate.record.events import FaultInjecting, JournalLine, ReplicaChange
 from quorate.record.journal_lines import confirmations, members_of, memberships
+from quorate.record.power import power_loss_s
 from quorate.record.timeline import Record
 from quorate.storage.catalogue import exclusive, storage_of
 from quorate.storage.kind import OWN
@@ -74,6 +75,7 @@ def phases(record: Record, guest: str, outages: Sequence[Outage]) -> list[Phase]
     fenced = list(_moment_of_fencing(record, first))
     moments = [_exact_moment("fault", first.at_s), *fenced]
     if _host(record, guest, first.at_s) == first.victims[0]:
+        moments += _moment_of_switching_off(record, first)
         moments += _moments_of_failover(record, guest, first)
         outage = _outage_at_start(outages, moments) or outage
     elif outage is None or any(moment.seen_s < outage.began_s for moment in fenced):
@@ -146,6 +148,18 @@ def _moments_of_failover(record: Record, guest: str, fault: FaultInjecting) -> I
         yield from _moment_of_promotion(record, guest, fault)
     for span in _elsewhere(running(record, guest), fault):
         yield _uncertain_moment("started", span.first_s, span.first_s, span.uncertainty_s)
+
+
+def _moment_of_switching_off(record: Record, fault: FaultInjecting) -> Iterator[Moment]:
+    """Yield when the device switched off a healthy node that a person has fenced.
+
+    Until then the device waits for its delay, and Corosync has no loss to detect.
+    """
+    if fault.form.get("kind") != "fencing":
+        return
+    off_s = power_loss_s(record, fault.victims[0], fault.at_s)
+    if off_s is not None:
+        yield _exact_moment("off", off_s)
 
 
 def _moment_of_fencing(record: Record, fault: FaultInjecting) -> Iterator[Moment]:
