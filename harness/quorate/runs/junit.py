@@ -21,6 +21,8 @@ INVALID = ("verdict", "invalid")
 """Property of an invalid test."""
 PREFIX = "INVALID: "
 """What the reason of an invalid test begins with."""
+OF_PYTEST_FAIL = "Failed: "
+"""What pytest puts before the message of `pytest.fail`. The pages name the verdict themselves."""
 CLUSTER_S = "cluster_s"
 """Property of an observed test: the seconds from the settled cluster to the observation's end."""
 ATTEMPT = "rerunError"
@@ -251,7 +253,8 @@ def junit_name(test: str) -> str:
 def _pytest_result(case: etree._Element, *, invalid: bool) -> Judgement | None:
     """Return pytest's result in the element `case` as a judgement; None for a skipped test."""
     if (failure := case.find("failure")) is not None:
-        why = Finding(rule="expected", facts={"reason": _first_message_line(failure)})
+        reason = _first_message_line(failure).removeprefix(OF_PYTEST_FAIL)
+        why = Finding(rule="expected", facts={"reason": reason})
         return Judgement(verdict=Verdict.FAIL, broken=(why,))
     if (error := case.find("error")) is not None:
         return unjudged(_first_message_line(error))

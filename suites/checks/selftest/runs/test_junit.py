@@ -84,3 +84,11 @@ def test_without_a_test_there_is_no_summary():
 
 def test_the_harness_takes_no_negative_time():
     assert Case("test", 5, 5.1).harness_s == 0
+
+
+def test_the_reason_of_a_failure_does_not_repeat_its_verdict(pytester, monkeypatch):
+    monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
+    pytester.makepyfile("import pytest\ndef test_it(): pytest.fail('no device covers alpha')")
+    pytester.runpytest_subprocess("--junitxml=run/junit.xml").assert_outcomes(failed=1)
+    [case] = cases(pytester.path / "run")
+    assert [why.facts["reason"] for why in case.result.broken] == ["no device covers alpha"]
