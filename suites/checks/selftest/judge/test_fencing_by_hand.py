@@ -5,6 +5,7 @@ it 6 s later, and the fencing was confirmed at once.
 """
 
 import pytest
+from quorate.incident.trial.delays import slow_step
 from quorate.judge.verdict import judge
 from quorate.record.events import FaultInjecting, PhaseObjective
 from quorate.report.lanes import lanes
@@ -26,13 +27,20 @@ def test_the_delay_of_the_device_is_no_part_of_the_detection():
     assert lengths_s["off → membership"] == pytest.approx(6.0, abs=0.1)
 
 
-@pytest.mark.parametrize(("phase", "took_s"), [("fenced", 10.5), ("membership", 6.0)])
-def test_each_of_the_two_waits_can_miss_its_limit(phase, took_s):
+@pytest.mark.parametrize(
+    ("phase", "step", "took_s"), [("fenced", "fencing", 10.5), ("membership", "detection", 6.0)]
+)
+def test_each_of_the_two_waits_can_miss_its_limit_and_is_blamed(phase, step, took_s):
     def shorten(objective):
         return {"longest_s": 5.0} if objective.ends_with == phase else {}
 
     record = edited(named(RECORD), PhaseObjective, shorten)
     assert late_phases(record) == {phase: pytest.approx(took_s, abs=0.1)}
+
+    judged = judge(record)
+    delay = slow_step(judged, record, judged.broken[0])
+    assert (delay.at.step, delay.at.node) == (step, "alpha")
+    assert delay.took_s == pytest.approx(took_s, abs=0.1)
 
 
 def test_the_detection_of_another_fault_begins_with_that_fault():
