@@ -5,6 +5,13 @@ from quorate import PowerOff, Trigger, nobody_fenced_but, promoted, settled, sta
 
 pytestmark = [pytest.mark.one_guest, pytest.mark.power]
 
+SAVE_FENCINGS = (
+    "systemd-run --quiet --collect --property=RuntimeMaxSec=600 sh -c "
+    "'journalctl --follow --lines=0 --identifier=pacemaker-fenced | "
+    "while read -r _; do journalctl --sync; done'"
+)
+"""A power cut takes the journal's last second. Of two nodes, only the survivor logs the fencing."""
+
 
 @pytest.mark.parametrize(
     "moment", [pytest.param("promoted", marks=pytest.mark.needs("drbd", "one primary")), "started"]
@@ -24,6 +31,7 @@ def test_no_write_is_lost_when_the_survivor_loses_power_in_the_middle_of_a_failo
     cluster.allow_fencing(
         survivor, "nobody can confirm its loss before the quorum is back", when="quorum returns"
     )
+    cluster.run(survivor, SAVE_FENCINGS)
 
     with inject(PowerOff(host)), inject(PowerOff(survivor), when=trigger):
         cluster.holds(nobody_fenced_but(host, survivor))

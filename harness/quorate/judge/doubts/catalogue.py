@@ -17,6 +17,7 @@ from quorate.judge.doubts.evidence import (
     writes_at_stake,
 )
 from quorate.judge.doubts.faults import faults_unproved, late_faults, suspensions
+from quorate.judge.doubts.journals import unsaved_confirmations
 from quorate.judge.doubts.load import lab_load
 from quorate.judge.doubts.order import unsure_order
 from quorate.judge.doubts.reliability import unreliable
@@ -31,7 +32,7 @@ Check = Callable[[Record], Iterator[Doubt]]
 OBSERVED: Sequence[Check] = (
     *(unended, suspensions, faults_unproved, late_faults, holes, unreliable),
     *(writes_at_stake, final_state, contradictions, unsure_order, outages_before_fault),
-    *(doubtful_copies, restarts_unseen),
+    *(doubtful_copies, restarts_unseen, unsaved_confirmations),
 )
 """Checks of a test that has begun."""
 ENDED_WELL: Sequence[Check] = (unmeasured, state_unasked, stores_unread)

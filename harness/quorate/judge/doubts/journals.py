@@ -3,11 +3,12 @@
 import re
 from collections.abc import Iterator
 
+from quorate.judge.invariants.fencing import nothing_before_fencing
 from quorate.record.boots import boots, lives_of
 from quorate.record.events import JournalLine, JournalRead
 from quorate.record.finding import Doubt, Witness
 from quorate.record.observers import JOURNALS
-from quorate.record.power import is_gone
+from quorate.record.power import Stretch, is_gone, losses_of_power
 from quorate.record.rules import unseen
 from quorate.record.timeline import Record
 
@@ -18,6 +19,8 @@ LOST_LINES = re.compile(
 """Messages of the loads that a test starts as services are no loss."""
 OF_OTHERS = re.compile(r"kernel messages| from (?!\S*(corosync|pacemaker))")
 """Lines of these programs may be errors, but tell nothing about quorum, links and fencing."""
+UNSAVED_S = 2.0
+"""A power cut takes the lines of at most this time. A node of the lab saves them each second."""
 
 
 def incomplete_journals(record: Record) -> Iterator[Doubt]:
@@ -26,6 +29,26 @@ def incomplete_journals(record: Record) -> Iterator[Doubt]:
         for doubt in (*_gaps_in_journal(record, node), *_late_journals(record, node)):
             yield doubt.blinding(f"journals {node}")
     yield from _lost_lines(record)
+
+
+def unsaved_confirmations(record: Record) -> Iterator[Doubt]:
+    """Yield each journal whose lost end may have had the fencing that a takeover lacks."""
+    for takeover in nothing_before_fencing(record):
+        if not takeover.is_of("I3.unconfirmed") or takeover.from_s is None:
+            continue
+        for node in record.opened.nodes:
+            if _is_unsaved(record, node, takeover.from_s):
+                period = takeover.from_s, takeover.from_s + UNSAVED_S
+                doubt = unseen.journal(node, period, part="up to its loss of power")
+                yield doubt.blinding(f"journals {node}")
+
+
+def _is_unsaved(record: Record, node: str, at_s: float) -> bool:
+    """Return whether `node` lost its power just after `at_s`, and its journal ends before that."""
+    soon = Stretch(at_s, at_s + UNSAVED_S)
+    is_cut = any(soon.has(loss.from_s) for loss in losses_of_power(record, node))
+    readings = (reading for reading in record.of(JournalRead) if reading.node == node)
+    return is_cut and not any(read.since_s <= at_s <= read.until_s for read in readings)
 
 
 def _lost_lines(record: Record) -> Iterator[Doubt]:
