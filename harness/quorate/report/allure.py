@@ -12,7 +12,7 @@ from allure_commons import model2
 from quorate.judge.judgement import Verdict
 from quorate.outputs import ALLURE_SETTINGS
 from quorate.record.timeline import Damaged, Record, read
-from quorate.report.allure_counts import RUN
+from quorate.report.allure_counts import RUN, outdated
 from quorate.report.ending import figures, remarks
 from quorate.report.entry import Entry
 from quorate.report.overview import Overview
@@ -133,7 +133,8 @@ def join(folders: Iterable[Path], joined: Path) -> None:
     for file in filter(_is_replaceable, [*joined.glob("*")]):
         file.unlink()
     results = [file for folder in folders for file in folder.glob("*") if file.is_file()]
-    for file in results:
+    left_out = outdated(results)
+    for file in (file for file in results if file not in left_out):
         joined.mkdir(exist_ok=True)
         link = joined / file.name
         if os.path.lexists(link) and not _is_replaceable(link):

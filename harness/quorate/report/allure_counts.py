@@ -3,6 +3,8 @@
 import hashlib
 import json
 import uuid
+from collections.abc import Iterable
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +16,7 @@ from quorate.runs.test_file import suite_of
 
 RUN = "quorate_run"
 """The label with the name of a result's run. `--alluredir` may have the results of others."""
+RESULT_SUFFIX = "-result.json"
 STATUS = {NOT_RUN: "skipped", "invalid": "broken"}
 
 
@@ -31,7 +34,7 @@ def history_id(test: str, confirmation: int = 0) -> str:
 
 def recount(folder: Path, run: str, counts: Counts) -> None:
     """Make each confirmation in `folder` a step of its test, and add what pytest left out."""
-    results = {file: json.loads(file.read_bytes()) for file in folder.glob("*-result.json")}
+    results = {file: json.loads(file.read_bytes()) for file in folder.glob(f"*{RESULT_SUFFIX}")}
     files_of_run = (
         file for file in results if {"name": RUN, "value": run} in results[file].get("labels", ())
     )
@@ -46,13 +49,29 @@ def recount(folder: Path, run: str, counts: Counts) -> None:
             last[name] = file
     for test in counts.without_answer():
         new = _new_result(test.test)
-        file = last.get(new["historyId"], folder / f"{new['uuid']}-result.json")
+        file = last.get(new["historyId"], folder / f"{new['uuid']}{RESULT_SUFFIX}")
         result, status = results.setdefault(file, new), STATUS[test.outcome]
         if result.get("status") != status:
             result |= {"status": status, "statusDetails": {"message": test.message}}
             changed.add(file)
     for file in changed:
         write_text(file, json.dumps(results[file]))
+
+
+def outdated(files: Iterable[Path]) -> set[Path]:
+    """Return those of `files` that stand in for a test which has a result among the others.
+
+    A night goes on in a new run after an interrupt. Allure 3 knows a test by its parameters, which
+    a stand-in lacks, so it would count that test twice.
+    """
+    results = dict[Path, dict[str, Any]]()
+    for file in files:
+        if file.name.endswith(RESULT_SUFFIX):
+            with suppress(ValueError):  # a run that is killed may leave half a file
+                results[file] = json.loads(file.read_bytes())
+    stand_ins = {file for file, result in results.items() if "start" not in result}
+    begun = {results[file].get("historyId") for file in results.keys() - stand_ins}
+    return {file for file in stand_ins if results[file].get("historyId") in begun}
 
 
 def _as_step(result: dict[str, Any]) -> dict[str, Any]:
@@ -64,6 +83,6 @@ def _as_step(result: dict[str, Any]) -> dict[str, Any]:
 
 
 def _new_result(test: str) -> dict[str, Any]:
-    """Return a result for `test` without a time, so that it hides no other one of a night."""
+    """Return a stand-in for the missing result of `test`. Unlike a result, it has no time."""
     names = {"name": title(test), "fullName": test, "titlePath": [suite_of(test)]}
     return {"uuid": str(uuid.uuid4()), "historyId": history_id(test), **names}

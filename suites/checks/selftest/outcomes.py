@@ -122,12 +122,17 @@ def counts_of_junit(run):
     return dict(found)
 
 
-def counts_of_allure(run):
+def identity_in_allure(result):
+    """Return by what Allure 3 joins the attempts of a test. It ignores `historyId`."""
+    return result.get("testCaseId") or result["fullName"], str(result.get("parameters"))
+
+
+def counts_of_allure(run, folder="allure"):
     """Return the counts as Allure finds them: the last result of each test counts."""
-    results = [json.loads(file.read_text()) for file in run.glob("allure/*-result.json")]
+    results = [json.loads(file.read_text()) for file in run.glob(f"{folder}/*-result.json")]
     results.sort(key=lambda one: one.get("start", 0))
     found = Counter()
-    for one in {one["historyId"]: one for one in results}.values():
+    for one in {identity_in_allure(one): one for one in results}.values():
         prefix = one.get("statusDetails", {}).get("message", "").partition(":")[0]
         found[PREFIXES.get(prefix, one["status"].replace("broken", "invalid"))] += 1
     return dict(found)

@@ -17,6 +17,8 @@ from quorate.project.launch import PLUGINS
 from quorate.runs.pytest_process import NO_TESTS, Ended, run_module, selects_none
 from quorate.runs.request import RunRequest
 
+from suites.checks.selftest.outcomes import counts_of_allure
+
 pytest_plugins = ["pytester"]
 SUITE = """
 import pathlib, pytest
@@ -75,7 +77,7 @@ def test_an_interrupted_night_continues_and_keeps_its_failure(quorate, here, pyt
     assert done.out == (here / "night.txt").read_text()
     assert done.out.startswith("Failed: 2 passed, 1 failed, 0 invalid, 0 not run")
     assert "\nRed: test_it[a] (AssertionError: assert 'a' != 'a')\n" in done.out
-    assert len([*here.glob("night-allure/*-result.json")]) == 5  # b and c of the first part
+    assert counts_of_allure(here, "night-allure") == {"passed": 2, "failed": 1}
     heading = html.parse(here / "night.html").find(".//header").text_content()
     assert "failed 1 of 3" in heading
     assert "was interrupted" not in heading
