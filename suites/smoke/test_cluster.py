@@ -5,10 +5,10 @@ import pytest
 pytestmark = pytest.mark.quick
 
 
-def expect_nothing(found):
-    """Fail with all that is wrong."""
-    if wrong := dict.fromkeys(found):
-        pytest.fail("; ".join(wrong), pytrace=False)
+def expect_nothing(problems):
+    """Fail with all that is wrong, and with its fixes."""
+    if problems:
+        pytest.fail(" ".join(problems), pytrace=False)
 
 
 def test_all_nodes_are_online(as_installed):
@@ -47,7 +47,9 @@ def test_only_root_can_read_the_key_of_corosync(as_installed):
     """Where Corosync has a key, no other user can read it."""
     exposed = r"find /etc/corosync/ -name authkey -type f \( -perm /o=rw -o ! -user root \); true"
     for node in as_installed.nodes:
-        assert as_installed.run(node, exposed) == "", f"on {node}"
+        if as_installed.run(node, exposed):
+            fix = "Fix: Give /etc/corosync/authkey the owner root and the mode 0400."
+            pytest.fail(f"other users can read the key of Corosync on {node}. {fix}", pytrace=False)
 
 
 def test_each_service_answers(as_installed):

@@ -6,6 +6,7 @@ import socket
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 
+from quorate.cluster.health import Problem
 from quorate.cluster.snapshot import MEMBERSHIP, parse_membership
 from quorate.existing import question
 from quorate.existing.presence import best_view
@@ -35,6 +36,7 @@ COMPLAINT = re.compile(
 )
 """A line of Corosync, but none about its limits: it runs without them."""
 PORT = 5405
+CHECK_PROBE = "Check the `probe` of each such service in the inventory."
 
 
 def diagnose(target: ExistingCluster, victims: Collection[str]) -> Iterator[Diagnosed]:
@@ -60,6 +62,15 @@ def diagnose(target: ExistingCluster, victims: Collection[str]) -> Iterator[Diag
             reasons = (question.why_not(target, view.dc, part, survivors) for part in parts)
             if cause := next(filter(None, reasons), ""):
                 yield Diagnosed(subject=guest.name, node="", cause=cause)
+
+
+def silent_services(target: ExistingCluster) -> list[Problem]:
+    """Return each service that does not answer before any fault, and then the causes."""
+    problems = [Problem(text, CHECK_PROBE) for text in probes.silent(target.inventory.services)]
+    if problems:
+        causes = diagnose(target, victims=())
+        problems += (Problem(found.cause, found.fix or CHECK_PROBE) for found in causes)
+    return problems
 
 
 def _address_apart_from_server(

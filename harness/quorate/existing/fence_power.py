@@ -10,6 +10,7 @@ from contextlib import suppress
 from typing import NoReturn
 
 from quorate import lab_time
+from quorate.cluster.health import Problem
 from quorate.errors import LabError
 from quorate.plan.elements import Node
 from quorate.site.fencing import agent_call, device as fence_device, levels as fencing
@@ -59,8 +60,8 @@ class FencePower:
         devices = self._all_devices(name)
         return bool(devices) and not NO_BOOT.search(devices[0].type)
 
-    def defects(self) -> Iterator[str]:
-        """Ask each fence device for its status, and yield a sentence for each that is not "on"."""
+    def defects(self) -> Iterator[Problem]:
+        """Ask each fence device for its status, and yield a problem for each that is not "on"."""
         failed_accounts = set[str]()  # more logins might lock these accounts
         for name in self._nodes:
             for device in self._all_devices(name):
@@ -73,12 +74,13 @@ class FencePower:
                     answer = self._ask_status(device, name, caller)
                 where = " at ".join(filter(None, (device.id, fence_device.address(device))))
                 if answer.code == OFF and switches(self._site, device, name):
-                    yield f"{where} reports that {name} is off, but it runs; check address and plug"
+                    text = f"{where} reports that {name} is off, but it runs"
+                    yield Problem(text, f"Check the address and the plug of {device.id}.")
                 elif not answer.ok:
                     failed_accounts.add(agent_call.account(device))
-                    fix = "check its address, user and password"
                     agent_message = message(answer.stdout)
-                    yield f"{where} gives {caller} no status of {name} ({agent_message}); {fix}"
+                    text = f"{where} gives {caller} no status of {name} ({agent_message})"
+                    yield Problem(text, f"Check the address, user and password of {device.id}.")
 
     def switch_all_on(self, answering: Collection[str]) -> Iterator[str]:
         """Switch on each node that a device reports as off, and yield what was done.

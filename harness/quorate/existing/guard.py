@@ -7,9 +7,11 @@ from pathlib import Path
 from textwrap import indent
 
 from quorate.cluster.cluster import Cluster
+from quorate.cluster.health import Problem
 from quorate.errors import ClusterError, LabError, Unsupported, without_state
 from quorate.existing import fence_proof, hazards, health, question, rejoin, rescue
 from quorate.existing.coverage import Coverage
+from quorate.existing.diagnosis import silent_services
 from quorate.existing.faults import FAULTS, Allowable, Fence, Move, PowerCut, Standby
 from quorate.existing.presence import best_view
 from quorate.existing.restore import Restore
@@ -34,6 +36,12 @@ SETTLING = timedelta(minutes=5)
 
 class Refused(ClusterError):
     """The cluster is in no state to take a fault."""
+
+
+def _refusal(when: str, problems: list[Problem]) -> Refused:
+    """Return the error that no fault is injected `when` there are `problems`, with a fix."""
+    texts = first_of(problem.text for problem in problems)
+    return Refused(f"no fault is injected {when}: {texts}. Fix: {problems[0].fix}")
 
 
 class Guard:
@@ -88,15 +96,17 @@ class Guard:
         if not problems and may_log_in:
             problems = list(target.power.defects())
         if problems:
-            raise Refused(f"no fault is injected without fencing: {first_of(problems)}")
+            raise _refusal("without fencing", problems)
         problems = health.degraded(target.site, target.health.values())
         for node in target.topology.nodes.values():
             if node.name not in target.before:
-                problems.append(f"{node} does not answer")
+                fix = f"Switch {node} on, and check that you can log in to it."
+                problems.append(Problem(f"{node} does not answer", fix))
             elif succeeds(target, node, f"compgen -G '{FOLDER}/{PREFIX}*/armed'"):
-                problems.append(f"a fault of another run is in place on {node}")
-        if problems := problems or probes.silent(target.inventory.services):
-            raise Refused(f"no fault is injected into a degraded cluster: {first_of(problems)}")
+                fix = "Wait until that run has ended, or until the node has reverted the fault."
+                problems.append(Problem(f"a fault of another run is in place on {node}", fix))
+        if problems := problems or silent_services(target):
+            raise _refusal("into a degraded cluster", problems)
         if errors := self.errors():
             raise Refused(f"no fault is injected while `quorate check` finds an error: {errors[0]}")
         self.coverage.note(best_view(target.before))

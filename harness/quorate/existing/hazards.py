@@ -3,12 +3,15 @@
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
+from quorate.cluster.health import Problem
 from quorate.existing.faults import Allowable, CutLink, Fence
 from quorate.existing.target import ExistingCluster
 from quorate.programs.safe import Harm
 from quorate.site.check.check import BrokenRule, Checked, Spot
 from quorate.site.fencing import levels as fencing
-from quorate.site.rules.fencing import fence_device_missing
+from quorate.site.remedy import fill_in_names
+from quorate.site.rules.catalogue import RULES
+from quorate.site.rules.fencing import fence_device_missing, fencing_off
 from quorate.site.rules.memory import memory_short
 from quorate.site.rules.quorum import survivor_has_no_quorum
 from quorate.site.rules.rule import Stops
@@ -82,19 +85,29 @@ def reasons_to_leave_out(
             yield f"{harm_text}. {reasons[0]} To take that risk, add {risk} to `allow`"
 
 
-def unfenced(site: Site) -> Iterator[str]:
+def unfenced(site: Site) -> Iterator[Problem]:
     """Yield why fencing cannot work: STONITH is off, a node has no device, or quorum is lost."""
     if not fencing.is_on(site):
-        yield "stonith-enabled is false"
+        yield Problem("stonith-enabled is false", fencing_off.instead)
     for node, node_fencing in fencing.of_each(site).items():
         if not node_fencing.works:
             reasons = [defect.text for defect in node_fencing.defects]
             reasons += (
                 hit.text for hit in fence_device_missing.hits(site) if hit.subject.node == node
             )
-            yield f"{node} cannot be fenced: {reasons[0] if reasons else 'it has no fence device'}"
+            reason = reasons[0] if reasons else "it has no fence device"
+            yield Problem(f"{node} cannot be fenced: {reason}", _fix_of_fencing(site, node))
     if losses := " or ".join(text for _, text in survivor_has_no_quorum.remarks(site)):
-        yield f"{losses}, nobody has the quorum to fence. {survivor_has_no_quorum.instead}"
+        yield Problem(f"{losses}, nobody has the quorum to fence", survivor_has_no_quorum.instead)
+
+
+def _fix_of_fencing(site: Site, node: str) -> str:
+    """Return the fix that `quorate check` has for `node`, which cannot be fenced."""
+    for rule in RULES.values():
+        for hit in rule.hits(site) if "fencing" in rule.explains else ():
+            if hit.subject.node == node:
+                return fill_in_names(rule.instead, hit.names)
+    return f"Give {node} a fence device that another node may use."
 
 
 def _findings_that_stop(broken: Broken, stopped: Stops) -> Iterator[str]:

@@ -5,9 +5,11 @@ from dataclasses import dataclass
 from itertools import chain
 
 from quorate.cluster import health
+from quorate.cluster.health import Problem
 from quorate.cluster.snapshot import MEMBERSHIP, VIEW, parse_membership, parse_pacemaker
 from quorate.plan.elements import Node
 from quorate.record.status import Membership, Pacemaker
+from quorate.site.rules.outages import service_runs_nowhere
 from quorate.site.site import Site
 from quorate.storage.drbd_state import read_resources
 from quorate.survival.drbd_events import replicas_in
@@ -41,7 +43,7 @@ class Health:
         """The node's address on each link of Corosync, by the link's number."""
         return {link.number: link.address for link in self.membership.links if link.address}
 
-    def problems(self, *kinds: str) -> list[str]:
+    def problems(self, *kinds: str) -> list[Problem]:
         """Return what is wrong with members, votes, links or replicas; by default with any."""
         checks = {
             "members": health.members(self.node, self.view),
@@ -52,7 +54,7 @@ class Health:
                 health.handler_bans(self.view),
             ),
         }
-        return [line for kind in kinds or checks for line in checks[kind]]
+        return [problem for kind in kinds or checks for problem in checks[kind]]
 
 
 def ask(shell: Shell, node: Node) -> Health:
@@ -61,7 +63,7 @@ def ask(shell: Shell, node: Node) -> Health:
     return Health(node.name, parse_pacemaker(view), parse_membership(corosync), drbd, boot.strip())
 
 
-def degraded(site: Site, nodes: Iterable[Health]) -> list[str]:
+def degraded(site: Site, nodes: Iterable[Health]) -> list[Problem]:
     """Return all that is wrong with the running cluster, each thing once."""
     problems = []
     for report in nodes:
@@ -72,10 +74,11 @@ def degraded(site: Site, nodes: Iterable[Health]) -> list[str]:
 
 def unhealed(nodes: Iterable[Health]) -> list[str]:
     """Return the votes, links and replicas that are missing. They return after a fault."""
-    return [line for node in nodes for line in node.problems("votes", "links", "replicas")]
+    kinds = "votes", "links", "replicas"
+    return [problem.text for node in nodes for problem in node.problems(*kinds)]
 
 
-def resource_problems(report: Health, site: Site) -> Iterator[str]:
+def resource_problems(report: Health, site: Site) -> Iterator[Problem]:
     """Yield each failed action, open fencing and stopped resource in a node's `report`.
 
     A disabled resource may keep others from running. Then only fence devices must run.
@@ -88,4 +91,5 @@ def resource_problems(report: Health, site: Site) -> Iterator[str]:
     for known in site.resources if view.quorate else ():
         wanted = not known.is_stopped and (known.is_fence_device or not any_is_disabled)
         if wanted and known.id not in running:
-            yield f"{known.id} is stopped"
+            fix = health.fix_from(service_runs_nowhere, ID=known.id)
+            yield Problem(f"{known.id} is stopped", fix)

@@ -53,7 +53,7 @@ def test_wrong_password(bed):
     assert (run.status, run.verdicts) == (1, [])
     assert f"ipmi-2 at {NET}.22 gives pcmk-1 no status of pcmk-2 (" in run.first_screen
     assert "Unable to obtain correct plug status" in run.text
-    assert "check its address, user and password" in run.text
+    assert "Fix: Check the address, user and password of" in run.text
     assert "mistyped" not in run.text
 
 

@@ -65,3 +65,10 @@ def test_a_bad_state_is_told_unless_the_table_has_a_reason(state):
     answers = answers_with(TABLE[state]["edits"])
     accepting = {reader.__name__ for reader in (lab, existing, safe) if not reader(answers)}
     assert accepting == TABLE[state].get("accepts", {}).keys()
+
+
+@pytest.mark.parametrize("state", TABLE)
+def test_each_problem_has_a_fix_without_a_name_to_fill_in(state):
+    for problem in existing(answers_with(TABLE[state]["edits"])):
+        assert problem.fix.endswith(".")
+        assert not re.search(r"\b(ID|NODE|NAME|OPTION|DAEMON|SERVICE)\b", problem.fix)

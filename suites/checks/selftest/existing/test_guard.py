@@ -80,8 +80,16 @@ def test_each_kind_of_degradation_is_found(connect, nodes, alpha):
 @pytest.mark.parametrize(
     ("old", "new", "why"),
     [
-        ('"stonith-enabled" value="true"', '"stonith-enabled" value="no"', "stonith-enabled is"),
-        ('"pcmk_host_list" value="bravo"', '"pcmk_host_list" value="x"', "bravo cannot be fenced"),
+        (
+            '"stonith-enabled" value="true"',
+            '"stonith-enabled" value="no"',
+            "stonith-enabled is false. Fix: .*`crm_attribute -n stonith-enabled -v true`",
+        ),
+        (
+            '"pcmk_host_list" value="bravo"',
+            '"pcmk_host_list" value="x"',
+            "bravo cannot be fenced.* Fix: List all nodes of a device",
+        ),
     ],
 )
 def test_no_fault_without_fencing_though_it_was_on_at_first(connect, nodes, old, new, why):
@@ -101,7 +109,7 @@ def test_each_device_is_asked_and_its_message_has_no_password(connect, nodes):
     (nodes.state / "agent-says").write_text(
         "2026-01-05 10:00:00,123 ERROR: its password is wrong\n"
     )
-    assert "gives bravo no status of alpha (**** is wrong)" in next(target.power.defects())
+    assert "gives bravo no status of alpha (**** is wrong)" in next(target.power.defects()).text
     assert nodes.changes == []
 
 

@@ -7,6 +7,7 @@ from quorate.pytest_plugin import existing
 from quorate.target.inventory import FAULTS
 
 from suites.checks.selftest.bad_inputs.conftest import OPTIONS
+from suites.checks.selftest.existing.loopback import free_port
 
 pytestmark = pytest.mark.programs
 pytest_plugins = ["pytester"]
@@ -50,6 +51,27 @@ def test_faults_need_both_the_list_and_the_name(run, nodes):
 def test_no_test_of_another_suite_reaches_the_cluster(run, nodes):
     result = run("failover/test_power_cut.py", NAMED)
     assert result.parseoutcomes().keys() == {"skipped"}
+    assert nodes.changes == []
+
+
+def test_a_failed_smoke_test_has_its_fix(run, nodes, pytester):
+    nodes.edit("crm_mon", 'maintenance="false"', 'maintenance="true"')
+    result = run("smoke/test_cluster.py", "-k", "online")
+    result.assert_outcomes(failed=1)
+    command = "crm_attribute --node alpha -n maintenance --delete"
+    result.stdout.fnmatch_lines([f"*alpha is in maintenance*. Fix: *`{command}`*"])
+    assert command in (pytester.path / "reports/latest/report.html").read_text()
+
+
+def test_a_service_that_is_silent_from_the_start_has_its_cause_and_fix(run, nodes):
+    port = free_port()
+    (nodes.state / "ip").write_text("1: eth0    inet 127.0.0.1/8 scope host\n")
+    (nodes.state / "ss").write_text(f'LISTEN 0 9 [::1]:{port} [::]:* users:(("db",pid=0,fd=3))\n')
+    services = {"web": {"probe": f"tcp://127.0.0.1:{port}"}}
+    result = run("smoke/test_cluster.py", "-k", "each_service_answers", services=services)
+    result.assert_outcomes(failed=1)
+    cause, fix = "db listens only at ::1", "Let the server on alpha listen at 127.0.0.1, too."
+    result.stdout.fnmatch_lines([f"*web does not answer*{cause}. Fix: *{fix}"])
     assert nodes.changes == []
 
 
