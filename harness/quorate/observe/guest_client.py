@@ -158,8 +158,8 @@ class GuestClient:
         return f"no answer since {since_s:.1f} s, for {length_s:.1f} s; last problem: {problem}"
 
 
-class ClientsOfNode:
-    """Stands for the client of a bystander where the other data node runs several guests.
+class SeveralClients:
+    """Stands for the client of a bystander where other data nodes run several guests.
 
     Limits and waits are for each of them. All else is that of the first.
     """
