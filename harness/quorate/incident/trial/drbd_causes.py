@@ -25,6 +25,7 @@ WAIT_FOR_FENCING = (
     "Set `stonith-enabled=true`, and remove `requires=quorum` or `requires=nothing` from the "
     "DRBD resource and from the resource defaults."
 )
+SLOW_DEVICE = "Make the fence device answer sooner, or allow for its time in the limit."
 HOLDS_WRITES = r"susp\( 0 -> 1 |susp-io\( no -> fencing"
 GONE = (Kind.OFF, Kind.FENCED, Kind.SHUTDOWN)
 INSTALL_HANDLER = "Install the script of `quorate fence-peer` there, and make it executable."
@@ -67,9 +68,15 @@ def writes_wait_for_fencing(
     if not (held and (asked := evidence.first(Kind.FENCE_ASKED, from_s, until_s))):
         return Chain()
     if done := evidence.first(Kind.FENCED, from_s, until_s, node=asked.node):
-        cause = why_late(evidence, done, from_s) if until_s - done.at_s < NOTICE_S else Chain()
+        if until_s - done.at_s >= NOTICE_S:
+            return Chain()
+        cause = why_late(evidence, done, from_s)
     else:
         cause = why_not_fenced(evidence, asked.node, from_s, until_s)
+    waited_s = (done.at_s if done else until_s) - asked.at_s
+    if not cause and broken.limit and waited_s > broken.limit:
+        slow = f"the fence device did not confirm that fencing for {waited_s:.0f} s"
+        cause = logged(slow, asked.line, SLOW_DEVICE)
     text = f"DRBD held the writes of {guest} while {asked.node} was not fenced"
     return cause and logged(text, held).because(cause)
 

@@ -149,7 +149,7 @@ class Mistakes:
             yield configured(STAYED_SLOW.format(subject), RECORD, OTHER_BRAKES)
         if broken.is_of("I11.rebooted"):
             yield self._panic(str(broken.facts.get("node")), subject)
-        if broken.is_of("limit.writes"):
+        if broken.is_of("limit.writes", "I11.writes"):
             yield writes_wait_for_fencing(record, evidence, broken, subject)
         hosts = {span.node for span in running(record, subject)}
         went_on = self.logs(r"-> (NetworkFailure|Timeout|BrokenPipe)", guest.volume)

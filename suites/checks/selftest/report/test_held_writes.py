@@ -4,12 +4,13 @@ import pytest
 from quorate import FaultyFenceAgent
 from quorate.faults.fault import as_json
 from quorate.judge.judgement import Judgement, Verdict
+from quorate.judge.verdict import judge
 from quorate.plan.load import load
 from quorate.record.events import FaultInjecting
 from quorate.record.rules import promises
 from quorate.report.failure import state
 
-from suites.checks.selftest.doctored import at, with_events
+from suites.checks.selftest.doctored import at, named, with_events
 from suites.checks.selftest.judge.variations import journal
 
 HELD = "DRBD held the writes of shop while alpha was not fenced, because "
@@ -51,6 +52,17 @@ def test_a_device_that_the_test_has_broken_needs_no_check(tmp_path):
 def test_the_fencing_was_delayed(tmp_path):
     found = statement(tmp_path, fencer(DELAYED))
     assert found.cause == f"{HELD}the fencing of alpha waited 8 s for the delay of fence-alpha."
+
+
+def test_a_slow_device_holds_the_writes_of_a_guest_without_a_limit_of_its_own(tmp_path):
+    """The device confirms after 40 s. The test had set no limit for wiki, on the third host."""
+    record = named("slow-device-holds-third-host")
+    found = state(judge(record), record, tmp_path)
+    assert found.cause == (
+        "DRBD held the writes of wiki while alpha was not fenced, because "
+        "the fence device did not confirm that fencing for 32 s."
+    )
+    assert found.fix.startswith("Make the fence device answer sooner")
 
 
 def test_a_prompt_fencing_is_no_cause(tmp_path):
