@@ -3,13 +3,12 @@
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 
-from quorate.cluster.health import Problem
+from quorate.cluster.health import Problem, fix_from
 from quorate.existing.faults import Allowable, CutLink, Fence
 from quorate.existing.target import ExistingCluster
 from quorate.programs.safe import Harm
 from quorate.site.check.check import BrokenRule, Checked, Spot
 from quorate.site.fencing import levels as fencing
-from quorate.site.remedy import fill_in_names
 from quorate.site.rules.catalogue import RULES
 from quorate.site.rules.fencing import fence_device_missing, fencing_off
 from quorate.site.rules.memory import memory_short
@@ -103,10 +102,11 @@ def unfenced(site: Site) -> Iterator[Problem]:
 
 def _fix_of_fencing(site: Site, node: str) -> str:
     """Return the fix that `quorate check` has for `node`, which cannot be fenced."""
-    for rule in RULES.values():
-        for hit in rule.hits(site) if "fencing" in rule.explains else ():
+    rules = [rule for rule in RULES.values() if "fencing" in rule.explains]
+    for rule in rules:
+        for hit in rule.hits(site):
             if hit.subject.node == node:
-                return fill_in_names(rule.instead, hit.names)
+                return fix_from(rule, **hit.names)
     return f"Give {node} a fence device that another node may use."
 
 
