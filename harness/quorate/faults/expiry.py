@@ -62,7 +62,7 @@ def expire(order: Path, target: Target) -> None:
         LabError: the order cannot be read, or the fault cannot be lifted.
     """
     fault = _read_order(order, target.plan)
-    print(f"not reverted within {EXPIRY}: {fault.name}", flush=True)
+    print(f"not reverted within {EXPIRY.total_seconds():.0f} s: {fault.name}", flush=True)
     fault.lift(target)
     print(f"reverted: {fault.name}", flush=True)
     order.unlink()

@@ -130,7 +130,7 @@ class GuestClient:
         end_s = lab_time.now_s() + length.total_seconds()
         try:
             wait_while_observed(
-                f"{self.guest} gets requests for {length}",
+                f"{self.guest} gets requests for {length.total_seconds():.0f} s",
                 self._state,
                 lambda _: self._latest is not None and self._latest.at_s >= end_s,
                 timeline=self._timeline,

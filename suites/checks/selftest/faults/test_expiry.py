@@ -74,6 +74,6 @@ def test_the_fault_is_lifted_when_its_time_is_over(target, fault, capsys):
     assert not fault.bites(target)
     assert not order.exists()
     assert capsys.readouterr().out.splitlines() == [
-        "not reverted within 0:30:00: power cut of alpha",
+        "not reverted within 1800 s: power cut of alpha",
         "reverted: power cut of alpha",
     ]
