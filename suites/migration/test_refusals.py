@@ -22,7 +22,8 @@ def test_target_that_is_too_small_or_in_use_is_refused(migration, cluster, guest
     then one line says why not, and neither the target nor the source is written to.
     """
     node = migration.node
-    other = next(g for g in cluster.guests if g.prefers != node.name)
+    # The node must hold the secondary replica. With three hosts, it does not for each VM.
+    other = next(g for g in cluster.guests if cluster.peer_of(cluster.host_of(g), g) == node)
     migration.run(node, MAKE)
     migration.run(migration.old_host, f"echo {MARK} > $SOURCE; truncate -s 8M $SOURCE")
     reasons = {
