@@ -24,6 +24,7 @@ def test_target_that_is_too_small_or_in_use_is_refused(migration, cluster, guest
     node = migration.node
     # The node must hold the secondary replica. With three hosts, it does not for each VM.
     other = next(g for g in cluster.guests if cluster.peer_of(cluster.host_of(g), g) == node)
+    running = next(g for g in cluster.guests if cluster.host_of(g) == migration.old_host)
     migration.run(node, MAKE)
     migration.run(migration.old_host, f"echo {MARK} > $SOURCE; truncate -s 8M $SOURCE")
     reasons = {
@@ -33,7 +34,7 @@ def test_target_that_is_too_small_or_in_use_is_refused(migration, cluster, guest
         f"TARGET={VOLUMES}/{other}": "is in use by",
         f"TARGET=/dev/drbd{guest.minor}": "is in use by process",
         f"TARGET=/dev/drbd{other.minor}": "the node on which DRBD is primary",
-        f"SOURCE=/dev/drbd{other.minor}": "shut the VM down first",
+        f"SOURCE=/dev/drbd{running.minor}": "shut the VM down first",
     }
 
     with migration.source_unchanged():
