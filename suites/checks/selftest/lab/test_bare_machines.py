@@ -9,6 +9,7 @@ from quorate.clock.page import Page, Setting
 from quorate.errors import LabError
 from quorate.fixtures import lab as fixtures
 from quorate.host import speed
+from quorate.lab.images import image
 from quorate.runs.run_folder import milestones
 
 
@@ -18,7 +19,8 @@ def bare_lab(lab, plan, monkeypatch):
     options = SimpleNamespace(state=lab.state, accel="auto", priority=False)
     monkeypatch.setattr("quorate.pytest_plugin.settings.settings", lambda _: options)
     monkeypatch.setattr("quorate.lab.lab.Lab", lambda *_, **__: lab)
-    monkeypatch.setattr(speed, "measure_slowness", lambda _: 2.0)
+    monkeypatch.setattr(image, "for_nodes", lambda *_: "image with Python")
+    monkeypatch.setattr(speed, "measure_slowness", {"image with Python": 2.0}.__getitem__)
     monkeypatch.setattr(milestones, "facts", {})
     monkeypatch.setattr(lab_time, "_source", lab_time.Steady(1.0))
     return contextmanager(fixtures.bare_machines.__wrapped__)(plan, SimpleNamespace(stash={}))
