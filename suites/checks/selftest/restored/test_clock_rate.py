@@ -7,6 +7,7 @@ from quorate.clock.page import Setting
 from quorate.errors import LabError
 from quorate.host import speed
 from quorate.lab import choices
+from quorate.lab.images import image
 from quorate.plan.load import load
 from quorate.plan.plan import Acceleration
 from quorate.runs.run_folder import milestones
@@ -19,6 +20,7 @@ def lab(living_cluster, monkeypatch):
     lab = living_cluster
     monkeypatch.setattr(lab_time, "_source", lab_time.Steady(1.0))  # restores it
     monkeypatch.setattr(milestones, "facts", {})
+    monkeypatch.setattr(image, "for_nodes", lambda *_: None)
     monkeypatch.setattr(module, "_try_restore", lambda *_, **__: True)
     monkeypatch.setattr(module, "_try_take_over", lambda *_, **__: False)
     monkeypatch.setattr(module, "_save", lambda _: lab.note("save"))
@@ -45,7 +47,7 @@ def test_one_checkpoint_serves_each_rate(plan):
 @pytest.mark.parametrize("stored", ["", "slow", "0", "nan", "inf"])
 def test_the_machine_is_measured_once_before_the_first_build(lab, plan, monkeypatch, stored):
     choices.remember(lab.state, speed.CHOICE, stored)
-    lab.node_image, measures = None, [2.0, 4.0]
+    measures = [2.0, 4.0]
     monkeypatch.setattr(speed, "measure_slowness", lambda _: measures.pop(0))
     begin_run(lab, plan)
     begin_run(lab, plan)
@@ -60,7 +62,6 @@ def test_a_measurement_that_fails_stops_no_run(lab, plan, monkeypatch, terminal)
     def fail(_):
         raise LabError("a test VM measured nothing")
 
-    lab.node_image = None
     choices.remember(lab.state, speed.CHOICE, "")
     monkeypatch.setattr(speed, "measure_slowness", fail)
     begin_run(lab, plan)
