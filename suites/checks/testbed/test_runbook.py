@@ -30,7 +30,7 @@ def test_a_node_is_taken_out_only_if_the_others_are_well(bed, tmp_path):
     bed.rack.sh(PREPARE, str(tmp_path / CHECK))
     assert check("--wait 60") == "safe"
     bed.vary(f"pcs node standby {THIRD}")
-    assert check() == f"not safe: {THIRD}: standby"
+    assert check().startswith(f"not safe: {THIRD}: standby (bring it back, or")
     bed.vary(f"pcs node attribute {THIRD} only-votes=true")
 
     take_out = as_pasted(steps_of(PAGE)["Take out"], {"NODE": FIRST})

@@ -14,8 +14,8 @@ from quorate.programs.safe.shell import is_here
 from quorate.survival.corosync_outputs import links_in, tally_in
 from quorate.survival.drbd_events import WORKING, DrbdState
 
-UNFIT = ("standby", "standby_onfail", "maintenance", "pending", "shutdown")
-ONLY_VOTES = "node_attributes/node/attribute[@name='only-votes'][@value='true']/.."
+UNFIT = ("standby_onfail", "maintenance", "pending", "shutdown")
+END_STANDBY = "bring it back, or set only-votes=true if it is the arbitrator"
 RUNNING = ("Started", "Unpromoted", "Slave", *PROMOTED_ROLES)
 BUSY = "Pacemaker is busy"
 """If nothing else is wrong, each check waits up to `DEADLINE_S` for its end."""
@@ -43,19 +43,18 @@ def cluster_problems(nodes: Members, absent: str) -> Iterator[str]:
         yield f"the fencing of {fencing.get('target')} is pending"
 
 
-def member_problems(status: Element, absent: str) -> Iterator[str]:
-    """Yield each node in `status` that is out of service, and `absent` if it is still in it."""
-    voters = {node.get("name") for node in status.iterfind(ONLY_VOTES)}
-    for node in status.iterfind("nodes/node"):
-        name = node.get("name")
+def member_problems(nodes: Members, absent: str) -> Iterator[str]:
+    """Yield each node that is out of service, and `absent` if it is still in it."""
+    for node in nodes.status.iterfind("nodes/node"):
+        name = node.get("name", "")
         states = {key for key, value in node.items() if value == "true"}
         is_active = "online" in states and "standby" not in states
         if "unclean" in states:
             yield f"{name} is lost, and not fenced"
         elif name != absent:
-            if name in voters:
-                states.discard("standby")
             if "online" in states:
+                if "standby" in states and not nodes.only_votes(name):
+                    yield f"{name}: standby ({END_STANDBY})"
                 yield from (f"{name}: {state}" for state in UNFIT if state in states)
             else:
                 yield f"{name}: offline"
@@ -181,7 +180,7 @@ def health(
     Until the last check of a wait, it logs in to no other node while this one has a reason.
     """
     absent = absent and nodes.named(absent)
-    problems = [*cluster_problems(nodes, absent), *member_problems(nodes.status, absent)]
+    problems = [*cluster_problems(nodes, absent), *member_problems(nodes, absent)]
     problems += resource_problems(nodes.status, absent, discard)
     yield from problems
     if is_last or not problems:

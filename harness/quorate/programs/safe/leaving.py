@@ -51,9 +51,13 @@ def if_standby(nodes: Members, node: str) -> Aftermath:
 
 
 def if_back(nodes: Members, node: str) -> Aftermath:
-    """Return the forecast for the return of `node`: it is a member, and its standby ends."""
+    """Return the forecast for the return of `node`: it is a member, and its standby ends.
+
+    A node that only votes stays in standby.
+    """
     path = f"configuration/nodes/node[@uname='{node}']"
-    cib = with_pair(nodes.cib, path, "instance_attributes", "standby", "off")
+    standby = "on" if nodes.only_votes(node) else "off"
+    cib = with_pair(nodes.cib, path, "instance_attributes", "standby", standby)
     joining = {node} - {*nodes.online}
     join(cib, joining)
     cib.set("have-quorum", "1")

@@ -61,6 +61,11 @@ class Members:
         options = options_of(self.cib)
         return options.get(name) or options.get(name.replace("stonith-", "fencing-"), "")
 
+    def only_votes(self, node: str) -> bool:
+        """Return whether `node` is marked as an arbitrator that is always in standby."""
+        mark = "instance_attributes/nvpair[@name='only-votes'][@value='true']"
+        return self.cib.find(f"configuration/nodes/node[@uname='{node}']/{mark}") is not None
+
     def named(self, name: str) -> str:
         """Return Pacemaker's name for the node `name`. Either name may lack the domain."""
         alike = [member for member in self.ids if short(member) == short(name)]

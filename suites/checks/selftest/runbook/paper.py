@@ -31,12 +31,13 @@ exec on "$node" sh -c "$*"
 """
 ACT = "crm_simulate -x $CIB_file -S -O $CIB_file.new $* >/dev/null && mv $CIB_file.new $CIB_file"
 RECORD = 'echo "${HOME##*/}: ${0##*/} $*" >>"$PAPER/changes"'
+QUERY = 'case $* in *--query*) exec /usr/sbin/crm_attribute "$@";; esac'
 CHANGING = "systemctl apt-get vgcreate vgremove pvremove lvcreate stonith_admin losetup"
 COMMON = {
     "on": ON,
     "ssh": SSH,
     "act": ACT,
-    "crm_attribute": f'{RECORD}; /usr/sbin/crm_attribute "$@" && act',
+    "crm_attribute": f'{QUERY}; {RECORD}; /usr/sbin/crm_attribute "$@" && act',
     "crmadmin": "echo Controller on alpha in state S_IDLE: ok",
     "crm_node": "uname -n",
     "ps": "true",
