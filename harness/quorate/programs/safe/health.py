@@ -7,6 +7,7 @@ from itertools import islice
 from shlex import quote
 from xml.etree.ElementTree import Element
 
+from quorate.programs.safe.attributes import unset_attributes
 from quorate.programs.safe.members import Members
 from quorate.programs.safe.outputs import OF_NODE, PROMOTED_ROLES, plain_id
 from quorate.programs.safe.sbd import sbd_problems
@@ -184,4 +185,9 @@ def health(
     problems += resource_problems(nodes.status, absent, discard)
     yield from problems
     if is_last or not problems:
-        yield from islice(node_problems(nodes, absent, discard, leaving), None if is_last else 1)
+        of_nodes = node_problems(nodes, absent, discard, leaving)
+        for problem in islice(of_nodes, None if is_last else 1):
+            problems.append(problem)
+            yield problem
+    if not (problems or absent or discard):
+        yield from (f"{BUSY}: {reason}" for reason in unset_attributes(nodes))

@@ -15,6 +15,7 @@ from suites.checks.selftest.runbook.outputs import drbd_9
 
 CAPTURED = Path(__file__).parents[1] / "captured"
 VIEW = (CAPTURED / "view-settled-arbiter.xml").read_text()
+CIB = (CAPTURED / "cib-settled-alpha.xml").read_text()
 LINKS = (CAPTURED / "cfgtool.txt").read_text()
 COROSYNC = LINKS + (CAPTURED / "quorumtool.txt").read_text()
 DRBD = (CAPTURED / "drbd-events2.txt").read_text().partition("exists -")[0]
@@ -32,7 +33,8 @@ class Answers(dict):
 
     def ask(self, command, node, stdin):
         node = "bravo" if "quorumtool" in command and not node else node
-        return {"crmadmin": self["DC"], "corosync-cmapctl": ""}.get(command.split()[0], self[node])
+        of_programs = {"crmadmin": self["DC"], "cibadmin": CIB, "corosync-cmapctl": ""}
+        return of_programs.get(command.split()[0], self[node])
 
     def reasons(self, without=""):
         options = cli.read_options(["--without", without] if without else [])
