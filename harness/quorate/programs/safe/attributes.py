@@ -11,11 +11,10 @@ from collections.abc import Iterator
 from quorate.programs.safe.layout import Layout
 from quorate.programs.safe.members import Members
 from quorate.programs.safe.outputs import PROMOTED, placement
+from quorate.survival.fence_setup import is_false
 
 DRBD = ("ocf", "linbit", "drbd")
 PING = ("ocf", "pacemaker", "ping")
-KEEPS_SCORE = ("", "false", "no", "off", "0")
-"""The values of `remove_master_score_if_peer_primary` with which a secondary has a score."""
 
 
 def unset_attributes(nodes: Members) -> Iterator[str]:
@@ -30,7 +29,7 @@ def unset_attributes(nodes: Members) -> Iterator[str]:
         elif layout.agent(name) == DRBD:
             secondaries = [node for node in runs[name] if node not in runs.get(name + PROMOTED, ())]
             behind = _nodes_behind(nodes, f"master-{name}", runs[name])
-            keeps_score = settings.get("remove_master_score_if_peer_primary", "") in KEEPS_SCORE
+            keeps_score = is_false(settings.get("remove_master_score_if_peer_primary", "false"))
             # One secondary with a score is enough: a tiebreaker never gets one.
             if keeps_score and behind and behind == secondaries:
                 yield f"{name} has no promotion score on {' or '.join(behind)} yet"

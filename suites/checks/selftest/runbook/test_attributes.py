@@ -40,7 +40,7 @@ def test_a_tiebreaker_needs_no_score(three):
     ]
 
 
-@pytest.mark.parametrize(("removes", "reasons"), [("true", []), ("false", [NO_SCORE])])
+@pytest.mark.parametrize(("removes", "reasons"), [("true", []), ("False", [NO_SCORE])])
 def test_the_agent_may_be_told_to_remove_the_score(two, removes, reasons):
     option = pairs("instance_attributes", "drbd", remove_master_score_if_peer_primary_=removes)
     two.start(promotable("drbd", option), of_nodes=attribute_on("master-drbd", "alpha"))
