@@ -103,6 +103,16 @@ class History:
         }
 
     @cached_property
+    def _green_before(self) -> dict[str, Point]:
+        """Each test's last accepted green result, or else its last green one, by folder name."""
+        return {
+            folder_name(test): point
+            for older in self._earlier
+            for test, point in older.results.items()
+            if point.verdict.is_green
+        }
+
+    @cached_property
     def _good_results(self) -> dict[str, list[Judgement]]:
         """By plain name: the passes of good nights, and the accepted results."""
         good: dict[str, list[Judgement]] = {}
@@ -159,9 +169,12 @@ class History:
         """Return the results of `runs`, under the ids that their tests have tonight."""
         return by_current_ids(points(runs), self.last)
 
-    def before(self, test: str) -> Point | None:
-        """Return the last accepted result of `test`, or else its last valid one before tonight."""
-        return self._before.get(folder_name(test))
+    def green_before(self, test: str) -> Point | None:
+        """Return the result of `test` with which tonight's outages are compared.
+
+        It is no failure, because a test that fails may end before its longest outage.
+        """
+        return self._green_before.get(folder_name(test))
 
     @property
     def tests(self) -> list[str]:
@@ -191,7 +204,7 @@ class History:
         if verdict is Verdict.INVALID:
             return bool(of_nights) and of_nights[-1].verdict is Verdict.INVALID
         compared = [point for point in of_nights if point.verdict is not Verdict.INVALID][-1:]
-        if before := self.before(test):
+        if before := self._before.get(folder_name(test)):
             compared.append(before)
         return any(old.verdict is verdict and not self.is_worse(test, old) for old in compared)
 
@@ -202,7 +215,7 @@ class History:
     def slower(self) -> Iterator[Slower]:
         """Yield for each passed test the outage that has grown most, if one is newly slow."""
         for test in self.having(Verdict.PASS):
-            old, new = self.before(test), self.last[test]
+            old, new = self.green_before(test), self.last[test]
             if not (old and is_same_rate(old.clock_rate, new.clock_rate)):
                 continue
             outages = [

@@ -101,7 +101,7 @@ def _trends(history: History, test: str) -> Iterator[Trend]:
         if test in results:
             for service, length_s in results[test].outages_s.items():
                 lengths_by_service.setdefault(service, {})[number] = length_s
-    before = history.before(test)
+    before = history.green_before(test)
     for service, lengths_s in lengths_by_service.items():
         if any(lengths_s.values()):
             yield Trend(service, lengths_s, before.outages_s.get(service) if before else None)

@@ -51,6 +51,20 @@ def test_the_accepted_run_shows_what_grows_a_little_each_night(tmp_path, quorate
     assert [*news(History(tmp_path, day(3))).values()] == [[], [still], slow, ["c"], [], []]
 
 
+@pytest.mark.parametrize(
+    ("earlier", "slow"),
+    [
+        ([reads(1, verdict="fail")], []),
+        ([reads(14), reads(1, verdict="fail")], []),
+        ([reads(4), reads(60, verdict="fail")], ["a (web reads: 14 s, was 4 s)"]),
+    ],
+)
+def test_an_outage_is_not_compared_with_that_of_a_failure(tmp_path, earlier, slow):
+    for number, verdict in enumerate([*earlier, reads(14)], start=1):
+        stored(tmp_path, number, a=verdict)
+    assert news(History(tmp_path, day(len(earlier) + 1)))["Newly slow"] == slow
+
+
 def test_the_trend_has_no_figure_of_an_invalid_test(tmp_path):
     for number, verdict in enumerate((reads(20), INVALID, reads(22)), start=1):
         stored(tmp_path, number, **{"<b>": verdict})
