@@ -3,7 +3,7 @@
 from contextlib import ExitStack
 
 import pytest
-from quorate import NodePlan, PowerOff, every, fenced, runs_on, stopped_on
+from quorate import NodePlan, PowerOff, every, fenced, runs_on, settled, stopped_on
 from quorate.suites.quorum.joined_node import JOINED
 
 pytestmark = [
@@ -60,5 +60,6 @@ def test_guests_stay_down_after_a_cold_start_without_a_data_node(cluster, client
         blackout.close()
         cluster.wait_until(fenced(missing), within=cluster.timings.rejoin_patience)
         cluster.holds(down, throughout=JOINED)
+    cluster.wait_until(settled(cluster.plan), within=cluster.timings.rejoin_patience)
     for client in clients.values():
         client.wait_until_answered()

@@ -34,6 +34,7 @@ def test_last_node_runs_nothing_without_quorum(cluster, guest, inject):
         cluster.wait_until(fenced(cluster.arbitrator))
         with inject(PowerOff(host)):
             cluster.holds(stopped_on(guest, last), throughout=LOST)
+    cluster.wait_until(settled(cluster.plan), within=cluster.timings.rejoin_patience)
 
 
 def test_guest_fails_over_when_the_arbitrator_has_returned(cluster, guest, outcome):
