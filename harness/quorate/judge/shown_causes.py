@@ -8,6 +8,7 @@ from quorate.judge.measures.restart import seen_restart_s
 from quorate.judge.measures.write_loss import guest_of
 from quorate.record.events import JournalLine, OutageObjective
 from quorate.record.finding import Finding
+from quorate.record.journal_lines import confirmations, requests
 from quorate.record.rules.catalogue import explained_by
 from quorate.record.rules.first_wording import first_wording
 from quorate.record.rules.rule import By
@@ -28,6 +29,20 @@ def shown_causes(record: Record, finding: Finding) -> list[KnownCause]:
     """Return the causes that are about `finding`, and whose evidence is on record."""
     causes = causes_about(record, finding)
     return [cause for cause in causes if _has_evidence(record, cause, finding)]
+
+
+def why_nobody_was_fenced(record: Record, finding: Finding) -> KnownCause | None:
+    """Return the known cause that delays a fencing, if `finding` waited for one that never began.
+
+    Such a cause is past its bound, so it explains the failure and does not excuse it.
+    """
+    has_begun = any(requests(record)) or any(confirmations(record))
+    if has_begun or not finding.is_of("unended", "limit", "expected"):
+        return None
+    for cause in possible_causes(record):
+        if cause.lengthens == "fencing" and _has_evidence(record, cause, finding):
+            return cause
+    return None
 
 
 def evidence_s(record: Record, cause: KnownCause, subject: str = "") -> list[float]:

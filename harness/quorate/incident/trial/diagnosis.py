@@ -21,6 +21,7 @@ from quorate.judge.breaches import why_pacemaker_stopped
 from quorate.judge.judgement import Breach, Judgement, Verdict
 from quorate.judge.measures.write_loss import guest_of
 from quorate.judge.recovery import Recovery, recovery
+from quorate.judge.shown_causes import why_nobody_was_fenced
 from quorate.record.events import FaultInjecting
 from quorate.record.finding import Finding
 from quorate.record.timeline import Record
@@ -114,7 +115,7 @@ def diagnose(
     """Return why a test has failed. `test` is the folder with its evidence."""
     evidence = evidence_of(record, test, schedule)
     diagnosis = _by_evidence(judged, record, test, evidence)
-    known = _known_cause(judged, diagnosis.lead)
+    known = _known_cause(judged, diagnosis.lead) or _known_lack_of_fencing(record, diagnosis.lead)
     if not known and diagnosis.cause.advises(Topic.START_PACEMAKER):
         known = _known_end_of_pacemaker(record)
     diagnosis = _with_known_cause(diagnosis, judged, known and _with_fix_of_check(known, evidence))
@@ -227,6 +228,13 @@ def _known_cause(judged: Judgement, lead: Finding) -> Known | None:
     for breach in _failing(judged):
         if breach.finding == lead and breach.cause:
             return Known(breach.cause, breach.why, breach.fix)
+    return None
+
+
+def _known_lack_of_fencing(record: Record, lead: Finding) -> Known | None:
+    """Return why no fencing came. A fence-peer handler that waits for it is not the cause."""
+    if cause := why_nobody_was_fenced(record, lead):
+        return Known(cause.name, cause.why, cause.fix)
     return None
 
 

@@ -18,6 +18,7 @@ from quorate.faults.operations import FaultyFenceAgent
 from quorate.faults.packets import DroppedTraffic
 from quorate.judge.breaches import breach_of, may_tolerate_outage
 from quorate.judge.cause_checks import CHECKS
+from quorate.judge.judgement import Judgement
 from quorate.judge.known_causes import TABLE
 from quorate.judge.objectives import missed
 from quorate.judge.verdict import judge
@@ -375,6 +376,30 @@ def test_a_fenced_node_that_stays_out_fails_with_the_fix(tmp_path, is_twin):
     assert (judged.verdict, judge(under(twin=is_twin)).verdict) == ("fail", "pass")
     lines = state(judged, record, tmp_path).lines
     assert any(line.startswith("Fix: Delay the start of Corosync at boot") for line in lines)
+
+
+MEMBERSHIPS = f"{FORMED.format(15)}\n{FORMED.format(19)}"
+RELAYED = "pacemaker-fenced:  notice: Requesting peer fencing (reboot) targeting alpha"
+
+
+@pytest.mark.parametrize(
+    ("lines", "is_fenced", "cause"),
+    [
+        (MEMBERSHIPS, False, "memberships-do-not-last"),
+        (MEMBERSHIPS, True, ""),
+        (f"{MEMBERSHIPS}\n{RELAYED}", False, ""),
+        ("", False, ""),
+    ],
+)
+def test_a_fencing_that_never_begins_fails_with_its_cause(tmp_path, lines, is_fenced, cause):
+    record = under(DroppedTraffic(ALPHA, way="in", peer=BRAVO), line=lines, on="bravo")
+    if not is_fenced:
+        record = edited(record, JournalLine, lambda e: {"text": e.text.replace(": OK", "")})
+    late = waited("not in 240 s: bravo runs all guests")
+    breach = breach_of(record, late)
+    judged = Judgement(verdict=breach.verdict, broken=(late,), breaches=(breach,))
+    assert judged.verdict == "fail"
+    assert state(judged, record, tmp_path).known_cause == cause
 
 
 def paused(limit_s=10, **opened):
