@@ -36,6 +36,8 @@ def why_nobody_was_fenced(record: Record, finding: Finding) -> KnownCause | None
 
     Such a cause is past its bound, so it explains the failure and does not excuse it.
     """
+    if not record.topology.fencing.enabled:
+        return None
     has_begun = any(requests(record)) or any(confirmations(record))
     if has_begun or not finding.is_of("unended", "limit", "expected"):
         return None

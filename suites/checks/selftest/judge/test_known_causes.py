@@ -21,6 +21,7 @@ from quorate.judge.cause_checks import CHECKS
 from quorate.judge.judgement import Judgement
 from quorate.judge.known_causes import TABLE
 from quorate.judge.objectives import missed
+from quorate.judge.shown_causes import why_nobody_was_fenced
 from quorate.judge.verdict import judge
 from quorate.paths import FIXTURES
 from quorate.plan.load import load
@@ -400,6 +401,16 @@ def test_a_fencing_that_never_begins_fails_with_its_cause(tmp_path, lines, is_fe
     judged = Judgement(verdict=breach.verdict, broken=(late,), breaches=(breach,))
     assert judged.verdict == "fail"
     assert state(judged, record, tmp_path).known_cause == cause
+
+
+@pytest.mark.parametrize("is_enabled", [True, False])
+def test_memberships_do_not_explain_a_cluster_with_stonith_off(is_enabled):
+    fencing = PLAN.topology.fencing.model_copy(update={"enabled": is_enabled})
+    topology = PLAN.topology.model_copy(update={"fencing": fencing})
+    deaf = DroppedTraffic(ALPHA, way="in", peer=BRAVO)
+    record = under(deaf, line=MEMBERSHIPS, on="bravo", topology=topology)
+    record = edited(record, JournalLine, lambda e: {"text": e.text.replace(": OK", "")})
+    assert bool(why_nobody_was_fenced(record, waited("bravo runs all guests"))) == is_enabled
 
 
 def paused(limit_s=10, **opened):
