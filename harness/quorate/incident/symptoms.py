@@ -17,6 +17,7 @@ from quorate.incident.messages import Fact, Kind
 from quorate.incident.node.boots import unannounced_boots
 from quorate.incident.node.deaths import death_of, pause_s, why_died, why_paused
 from quorate.incident.pacemaker.copies import two_copies, unequal_replicas
+from quorate.incident.pacemaker.lost_actions import lost_actions
 from quorate.incident.pacemaker.moves import planned_moves, why_moved
 from quorate.incident.pacemaker.outages import interruptions, outages
 from quorate.incident.resources.guests import lost_vms
@@ -39,6 +40,7 @@ def chains(evidence: Evidence, from_s: float, until_s: float) -> list[Chain]:
         *two_copies(*period),
         *(replace(chain, of_node=True) for chain in fencings if chain),
         *_failed_operation_chains(*period),
+        *(replace(chain, of_node=True) for chain in lost_actions(*period)),
         *(replace(chain, of_node=True) for chain in lost_nodes),
         *_outcast_chains(*period),
         *_move_chains(*period),

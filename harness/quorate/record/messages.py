@@ -168,7 +168,9 @@ MEMBERSHIP_MESSAGES: Table = {
         r"(?:.{0,40}: )?Node {node}(?:\[\d+\] -)? state is now lost(?#is now lost)",
         r"Our (?:peer on the DC|DC node) \({node}\) (?:is dead|left the cluster)",
     ),
-    Kind.UNEXPECTED: (r"(?:Stonith|Fencing)/shutdown of (?:node )?{node} (?:was not exp|not mat)",),
+    Kind.UNEXPECTED: (
+        r"(?:Stonith|Fencing)/shutdown of (?#/shutdown)(?:node )?{node} (?:was not exp|not mat)",
+    ),
     Kind.JOINED: (r"(?:.{0,40}: )?Node {node}(?:\[\d+\] -)? state is now member",),
     Kind.ACCEPTED: (r"State transition S_PENDING -> ",),
     Kind.SHUTDOWN: (

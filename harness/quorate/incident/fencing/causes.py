@@ -217,10 +217,22 @@ def fencing_is_off(evidence: Evidence, until_s: float) -> Chain:
         if cause := mistake(evidence, evidence.site_at(loss.at_s), "fencing-off"):
             return cause
         for plan in evidence.all(Kind.PLANNED, loss.at_s, loss.at_s + NOTICE_S):
+            if _counts_as_online(evidence, loss, plan):
+                break
             if plan.action in ("Start", "Promote") and plan.node != loss.node and not plan.detail:
                 text = f"{plan.node} took over from {loss.node} without fencing it"
                 return logged(text, plan.line, RULES["fencing-off"].instead)
     return Chain()
+
+
+def _counts_as_online(evidence: Evidence, loss: Fact, plan: Fact) -> bool:
+    """Return whether the DC went on from `plan` to stop something on the node of `loss`.
+
+    Then only a daemon of that node had left, and no fencing was due.
+    """
+    return bool(
+        evidence.first(Kind.BEGUN, plan.at_s, plan.at_s + SLACK_S, node=loss.node, action="stop")
+    )
 
 
 def why_late(evidence: Evidence, fencing: Fact, from_s: float) -> Chain:
