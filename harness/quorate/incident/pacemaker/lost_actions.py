@@ -23,6 +23,9 @@ def lost_actions(evidence: Evidence, from_s: float, until_s: float) -> Iterator[
         sent = _first_action_after(evidence, ending)
         if not sent:
             continue
+        has_rejoined = evidence.first(Kind.ACCEPTED, ending.at_s, sent.at_s, node=sent.node)
+        if has_rejoined:
+            continue
         end_s = _end_of_wait_s(evidence, sent)
         waited_s = end_s - sent.at_s
         if waited_s < NOTICE_S or not _never_arrived(evidence, sent, end_s):
